@@ -78,7 +78,7 @@ abstract class ClientFixture {
 
     void startNodes(int count) {
         for (int id = 1; id <= count; id++) {
-            cluster.endpoints.put(id, Polling.freeEndpoint());
+            cluster.endpoints.put(id, TestEndpoints.freeEndpoint());
         }
         for (int id = 1; id <= count; id++) {
             nodes.add(new FakeNode(id, cluster, driver));

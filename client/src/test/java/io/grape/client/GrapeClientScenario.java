@@ -13,6 +13,7 @@ import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
+import io.grape.platform.testing.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,8 +160,7 @@ class GrapeClientScenario extends ClientFixture {
             for (int i = 1; i <= 20; i++) {
                 writes.add(client.upsertAsync(WORDS, batch(i)));
             }
-            Polling.until(
-                    "node 1 has received 20 writes", () -> cluster.writes().size() >= 20);
+            Wait.until("node 1 has received 20 writes", () -> cluster.writes().size() >= 20);
             nodes.get(0).setUnresponsive(true);
             cluster.leader = 2;
             cluster.term = 2;

@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.testing.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,9 +107,9 @@ class GrapeClientStylesScenario extends ClientFixture {
                         .isInstanceOfSatisfying(
                                 GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACK_PRESSURE));
             }
-            Polling.until("the request holding the slot has arrived", () -> !pending.isEmpty());
+            Wait.until("the request holding the slot has arrived", () -> !pending.isEmpty());
             nodes.getFirst().acknowledge(pending.getFirst());
-            Polling.until("the request has completed", () -> !recorder.lines.isEmpty());
+            Wait.until("the request has completed", () -> !recorder.lines.isEmpty());
             ingestor.add(5, new float[] {5, 1}, null);
             ingestor.flush();
             assertThat(acknowledged).containsExactlyInAnyOrder(1L, 2L, 5L);
@@ -156,12 +157,12 @@ class GrapeClientStylesScenario extends ClientFixture {
             RecordingCallback recorder = new RecordingCallback();
             assertThat(callbacks.search(WORDS, new float[] {1, 0}, 2, Consistency.LOCAL, recorder))
                     .isTrue();
-            Polling.until("hits", () -> recorder.lines.size() == 1);
+            Wait.until("hits", () -> recorder.lines.size() == 1);
             assertThat(callbacks.get(WORDS, new long[] {3, 4}, true, Consistency.LINEARIZABLE, recorder))
                     .isTrue();
-            Polling.until("points", () -> recorder.lines.size() == 2);
+            Wait.until("points", () -> recorder.lines.size() == 2);
             assertThat(callbacks.delete(WORDS, new long[] {1}, recorder)).isTrue();
-            Polling.until("rejection", () -> recorder.lines.size() == 3);
+            Wait.until("rejection", () -> recorder.lines.size() == 3);
             assertThat(callbacks.upsert(WORDS, batch(1), recorder)).isTrue();
             assertThat(callbacks.upsert(WORDS, batch(2), recorder)).isTrue();
             assertThat(callbacks.upsert(WORDS, batch(3), recorder)).isFalse();
@@ -170,9 +171,9 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertThat(callbacks.get(WORDS, new long[1], false, Consistency.LOCAL, recorder))
                     .isFalse();
             assertThat(callbacks.delete(WORDS, new long[1], recorder)).isFalse();
-            Polling.until("both writes have arrived", () -> pending.size() == 2);
+            Wait.until("both writes have arrived", () -> pending.size() == 2);
             pending.forEach(nodes.get(0)::acknowledge);
-            Polling.until("both outcomes", () -> recorder.lines.size() == 5);
+            Wait.until("both outcomes", () -> recorder.lines.size() == 5);
             // The rejected delete used sequence 1.
             assertThat(recorder.lines)
                     .containsExactly(
@@ -201,7 +202,7 @@ class GrapeClientStylesScenario extends ClientFixture {
             RecordingCallback recorder = new RecordingCallback();
             assertThat(callbacks.upsert(WORDS, batch, recorder)).isTrue();
             assertThat(callbacks.deleteIf(WORDS, ids, versions, recorder)).isTrue();
-            Polling.until("both outcomes", () -> recorder.lines.size() == 2);
+            Wait.until("both outcomes", () -> recorder.lines.size() == 2);
             assertThat(recorder.lines).containsOnly("VERSION_MISMATCH rejected: VERSION_MISMATCH");
             assertThatThrownBy(() -> client.deleteIf(WORDS, ids, new long[1])).hasMessageContaining("1 versions");
             assertThatThrownBy(() -> batch(1).ifVersion(-2)).hasMessageContaining("invalid expected version -2");
@@ -244,14 +245,14 @@ class GrapeClientStylesScenario extends ClientFixture {
         startNodes(1);
         GrapeClient client = GrapeClient.connect(config().build());
         CompletableFuture<WriteResult> write = client.upsertAsync(WORDS, batch(1));
-        Polling.until("the write has arrived", () -> !cluster.writes().isEmpty());
+        Wait.until("the write has arrived", () -> !cluster.writes().isEmpty());
         client.close();
         client.close();
         assertThatThrownBy(() -> GrapeClient.await(write))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CLIENT_CLOSED));
         assertThatThrownBy(() -> client.upsertAsync(WORDS, batch(1))).hasMessageContaining("closed");
-        Polling.until(
+        Wait.until(
                 "the node has received the session close",
                 () -> cluster.requests.stream().anyMatch(r -> r.templateId() == SessionCloseDecoder.TEMPLATE_ID));
     }
@@ -306,7 +307,7 @@ class GrapeClientStylesScenario extends ClientFixture {
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.AUTHENTICATION_FAILED));
         ClientConfig unreachableConfig = ClientConfig.builder()
-                .endpoint(Polling.freeEndpoint())
+                .endpoint(TestEndpoints.freeEndpoint())
                 .aeronDirectory(driver.directory())
                 .connectTimeout(Duration.ofMillis(200))
                 .build();

@@ -13,6 +13,7 @@ import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.model.filter.Filter;
+import io.grape.platform.testing.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ class GroupCallbacksScenario extends ClientFixture {
     }
 
     private void awaitOutcomes(int expectedCount) {
-        Polling.until(expectedCount + " outcomes", () -> outcomes.size() == expectedCount);
+        Wait.until(expectedCount + " outcomes", () -> outcomes.size() == expectedCount);
     }
 
     @Test
@@ -156,7 +157,7 @@ class GroupCallbacksScenario extends ClientFixture {
             }));
             awaitOutcomes(1);
             assertThat(group.rename("names", renameCallback)).isTrue();
-            Polling.until("the rename", () -> renameCallback.lines.size() == 1);
+            Wait.until("the rename", () -> renameCallback.lines.size() == 1);
         }
         assertThat(outcomes).containsExactly("10=20 12=22 14=23 16=136 18=21 then 21 of 1 at 20");
         assertThat(renameCallback.lines.getFirst()).startsWith("written ");
@@ -171,20 +172,20 @@ class GroupCallbacksScenario extends ClientFixture {
             CompletableFuture<CountResult> future = client.on(WORDS).countAsync(Filter.all());
             CompletableFuture<SearchResult> search =
                     client.searchAsync(WORDS, new float[] {1, 2}, 3, Consistency.LOCAL);
-            Polling.until("all requests have been sent", () -> cluster.requests.size() == 5);
+            Wait.until("all requests have been sent", () -> cluster.requests.size() == 5);
             assertThat(client.inFlight()).isEqualTo(5);
             isCancelled.set(true);
             future.cancel(false);
             search.cancel(false);
-            Polling.until("all slots have been released", () -> client.inFlight() == 0);
+            Wait.until("all slots have been released", () -> client.inFlight() == 0);
 
             // A write that has been sent may still be applied, so it holds its slot until the outcome is known.
             long id = GroupFrames.idsOf(WORDS.id(), 1, 1)[0];
             CompletableFuture<WriteResult> write = client.upsertAsync(WORDS, batch(id));
-            Polling.until("the write is sent", () -> !cluster.writes().isEmpty());
+            Wait.until("the write is sent", () -> !cluster.writes().isEmpty());
             write.cancel(false);
             cluster.script = FakeNode::acknowledge;
-            Polling.until("the write has completed", () -> client.inFlight() == 0);
+            Wait.until("the write has completed", () -> client.inFlight() == 0);
         }
         assertThat(outcomes).isEmpty();
     }

@@ -2,6 +2,7 @@ package io.grape.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Wait;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.Arrays;
@@ -16,7 +17,7 @@ class IdleClientScenario extends ClientFixture {
         startNodes(1);
         cluster.script = FakeNode::acknowledge;
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
-            Polling.until("the polling thread is idle", () -> {
+            Wait.until("the polling thread is idle", () -> {
                 long before = parkCount();
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
                 long recentParks = parkCount() - before;

@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import java.time.Duration;
@@ -268,7 +269,7 @@ class MovedShardsScenario extends ClientFixture {
                     }
                 }));
             }
-            Polling.until("the client is busy", () -> competingSearches.get() > 100);
+            Wait.until("the client is busy", () -> competingSearches.get() > 100);
             client.searchAsync(WORDS, query, 1, Consistency.LINEARIZABLE).whenComplete((result, error) -> {
                 if (error == null) {
                     retriedSearch.complete(result);

@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardCoverage;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
@@ -267,10 +268,10 @@ class ScatterGatherScenario extends ClientFixture {
             assertThat(client.inFlight()).isEqualTo(2);
             assertThat(callbacks.delete(WORDS, new long[] {GROUP_1_IDS[0]}, recorder))
                     .isTrue();
-            Polling.until("all three requests have arrived", () -> pending.size() == 3);
+            Wait.until("all three requests have arrived", () -> pending.size() == 3);
             assertThat(recorder.lines).isEmpty();
             pending.forEach(pendingRequest -> commit(nodes.get(0), pendingRequest));
-            Polling.until("two outcomes", () -> recorder.lines.size() == 2);
+            Wait.until("two outcomes", () -> recorder.lines.size() == 2);
         }
         assertThat(recorder.lines).contains("written 101").allMatch(line -> line.startsWith("written 10"));
     }
@@ -336,7 +337,7 @@ class ScatterGatherScenario extends ClientFixture {
         RecordingCallback outcomes = new RecordingCallback();
         try (GrapeClient client = connect(1)) {
             client.callbacks(Duration.ofMillis(50)).search(WORDS, new float[2], 1, Consistency.LOCAL, outcomes);
-            Polling.until("the first search has timed out", () -> !outcomes.lines.isEmpty());
+            Wait.until("the first search has timed out", () -> !outcomes.lines.isEmpty());
             client.callbacks(Duration.ofMinutes(1)).search(WORDS, new float[2], 1, Consistency.LOCAL, outcomes);
         }
         assertThat(outcomes.lines)

@@ -7,6 +7,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.platform.testing.Wait;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class SplitCallScenario extends ClientFixture {
             RecordingCallback callback = new RecordingCallback();
             assertThat(client.callbacks(Duration.ofSeconds(20)).upsert(WORDS, batch(IDS), callback))
                     .isTrue();
-            Polling.until("the outcome", () -> !callback.lines.isEmpty());
+            Wait.until("the outcome", () -> !callback.lines.isEmpty());
             assertThat(callback.lines).containsExactly("written 3");
         }
         assertThat(cluster.writes().stream()

@@ -2,6 +2,7 @@ package io.grape.transport;
 
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.grape.platform.testing.Wait;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,7 +83,7 @@ final class InterceptingProxy implements AutoCloseable {
     @Override
     public void close() {
         isRunning = false;
-        Polling.until("proxy stopped", () -> !thread.isAlive());
+        Wait.until("proxy stopped", () -> !thread.isAlive());
         CloseHelper.closeAll(mappings.values());
         CloseHelper.close(front);
     }

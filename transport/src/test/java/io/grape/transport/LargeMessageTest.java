@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.NodeHeartbeatDecoder;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverThreadingMode;
 import java.util.ArrayList;
@@ -38,22 +39,22 @@ class LargeMessageTest {
 
     @Test
     void appendsStayInOrderWhileHeartbeatsOvertakeThem() {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         UnsafeBuffer large = message(AppendEntriesDecoder.TEMPLATE_ID, 1 << 20);
         UnsafeBuffer small = message(AppendEntriesDecoder.TEMPLATE_ID, 100);
         UnsafeBuffer heartbeat = message(NodeHeartbeatDecoder.TEMPLATE_ID, 50);
         try (NodeTransport receiver = open(2, endpoint);
-                NodeTransport sender = open(1, Polling.freeEndpoint())) {
+                NodeTransport sender = open(1, TestEndpoints.freeEndpoint())) {
             sender.addPeer(new Peer(2, endpoint));
             for (UnsafeBuffer message : List.of(large, small, heartbeat)) {
-                Polling.untilSent(sender, () -> sender.sendToPeer(2, message, 0, message.capacity()));
+                TestEndpoints.untilSent(sender, () -> sender.sendToPeer(2, message, 0, message.capacity()));
             }
             assertThat(sender.backlogBytes(2)).isGreaterThan(large.capacity());
             List<UnsafeBuffer> deliveries = new ArrayList<>();
             // Refuses each message once, as a full ring does.
             MessageHandler handler = (buffer, offset, length, session) ->
                     deliveries.add(TestClient.copy(buffer, offset, length)) && deliveries.size() % 2 == 0;
-            Polling.until("all messages", () -> {
+            Wait.until("all messages", () -> {
                 sender.doSendWork();
                 receiver.pollRaft(handler, 64);
                 return deliveries.size() == 6;
@@ -64,7 +65,7 @@ class LargeMessageTest {
 
     @Test
     void slowClientReceivesEveryAcceptedReply() {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         try (NodeTransport node = open(1, endpoint);
                 TestClient client = new TestClient(node, endpoint, TERM_BYTES, null)) {
             client.exchange("connect", "open");

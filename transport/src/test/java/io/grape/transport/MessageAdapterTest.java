@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ class MessageAdapterTest {
 
     private static void send(ExclusivePublication publication, byte[] message) {
         UnsafeBuffer buffer = new UnsafeBuffer(message);
-        Polling.until("sent", () -> publication.offer(buffer, 0, message.length) > 0);
+        Wait.until("sent", () -> publication.offer(buffer, 0, message.length) > 0);
     }
 
     @Test
@@ -67,7 +68,7 @@ class MessageAdapterTest {
             for (int i = 0; i < lengths.length; i++) {
                 send(publication, message(i, lengths[i]));
             }
-            Polling.until("all messages", () -> {
+            Wait.until("all messages", () -> {
                 adapter.poll(this::collect, 10);
                 return received.size() == lengths.length;
             });
@@ -87,7 +88,7 @@ class MessageAdapterTest {
                 ExclusivePublication publication = aeron().addExclusivePublication(IPC, streamId)) {
             send(publication, message(1, 9000));
             send(publication, message(2, 100));
-            Polling.until("long and short message", () -> {
+            Wait.until("long and short message", () -> {
                 adapter.poll(abortingHandler, 10);
                 if (received.size() == 1 && remainingAborts[0] < 0) {
                     remainingAborts[0] = 3;
@@ -106,7 +107,7 @@ class MessageAdapterTest {
             send(publication, message(1, 1001));
             send(publication, message(2, 60_000));
             send(publication, message(3, 1000));
-            Polling.until("the short message", () -> {
+            Wait.until("the short message", () -> {
                 adapter.poll(this::collect, 100);
                 return !received.isEmpty();
             });
@@ -127,12 +128,12 @@ class MessageAdapterTest {
                 firstSessionId = first.sessionId();
                 send(first, message(1, 3000));
                 send(second, message(2, 3000));
-                Polling.until("both", () -> {
+                Wait.until("both", () -> {
                     adapter.poll(this::collect, 10);
                     return received.size() == 2 && adapter.senderCount() == 2;
                 });
                 first.close();
-                Polling.until("image unavailable", () -> {
+                Wait.until("image unavailable", () -> {
                     adapter.poll(this::collect, 10);
                     return !closedSessionIds.isEmpty();
                 });
@@ -152,14 +153,14 @@ class MessageAdapterTest {
             adapter.onUnavailableImage(closedSessionIds::add);
             ExclusivePublication first = aeron().addExclusivePublication(IPC, streamId);
             send(first, message(1, 3000));
-            Polling.until("the message", () -> {
+            Wait.until("the message", () -> {
                 adapter.poll(this::collect, 10);
                 return received.size() == 1;
             });
             int firstSessionId = first.sessionId();
             first.close();
             try (ExclusivePublication replacement = aeron().addExclusivePublication(IPC, streamId)) {
-                Polling.until(
+                Wait.until(
                         "image replaced",
                         () -> adapter.senderCount() == 1
                                 && subscription.imageBySessionId(replacement.sessionId()) != null);

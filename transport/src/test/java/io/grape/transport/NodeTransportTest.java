@@ -7,6 +7,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.driver.BufferSpace;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
@@ -47,7 +48,7 @@ class NodeTransportTest {
 
     @Test
     void egressRecognizesOnlyItsOwnConnection() {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         try (NodeTransport node = NodeTransport.open(config(1, endpoint));
                 TestClient owner = new TestClient(node, endpoint, TERM_LENGTH, null);
                 TestClient other = new TestClient(node, endpoint, TERM_LENGTH, null)) {
@@ -56,7 +57,7 @@ class NodeTransportTest {
             List<Boolean> matches = new ArrayList<>();
             for (TestClient sender : List.of(other, owner)) {
                 sender.send("request");
-                Polling.until(
+                Wait.until(
                         "request",
                         () -> node.pollIngress(
                                         (message, offset, length, session) ->
@@ -73,7 +74,7 @@ class NodeTransportTest {
 
     @Test
     void batchedRepliesReachOnlyTheirClient() throws IOException {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         // This form of the address selects the MTU of a network.
         try (NodeTransport node = NodeTransport.open(config(1, endpoint));
                 InterceptingProxy proxy = new InterceptingProxy(endpoint);
@@ -98,14 +99,14 @@ class NodeTransportTest {
 
     @Test
     void peersExchangeRaftAndBulkMessagesOnOneEndpoint() {
-        String endpoint1 = Polling.freeEndpoint();
-        String endpoint2 = Polling.freeEndpoint();
+        String endpoint1 = TestEndpoints.freeEndpoint();
+        String endpoint2 = TestEndpoints.freeEndpoint();
         try (NodeTransport node1 = NodeTransport.open(config(1, endpoint1, new Peer(2, endpoint2)));
                 NodeTransport node2 = NodeTransport.open(config(2, endpoint2, new Peer(1, endpoint1)))) {
-            Polling.untilSent(node1, () -> node1.sendToPeer(2, buffer, 0, put("vote")));
-            Polling.untilSent(node2, () -> node2.sendToPeer(1, buffer, 0, put("granted")));
-            Polling.untilSent(node1, () -> node1.sendBulkToPeer(2, buffer, 0, put("chunk")));
-            Polling.until("all messages received", () -> {
+            TestEndpoints.untilSent(node1, () -> node1.sendToPeer(2, buffer, 0, put("vote")));
+            TestEndpoints.untilSent(node2, () -> node2.sendToPeer(1, buffer, 0, put("granted")));
+            TestEndpoints.untilSent(node1, () -> node1.sendBulkToPeer(2, buffer, 0, put("chunk")));
+            Wait.until("all messages received", () -> {
                 node2.pollRaft(collector("two raft"), 10);
                 node2.pollBulk(collector("two bulk"), 10);
                 node1.pollRaft(collector("one raft"), 10);
@@ -125,14 +126,14 @@ class NodeTransportTest {
     @ParameterizedTest
     @EnumSource(DriverThreadingMode.class)
     void countsPortUnreachableOnlyForClosedPort(DriverThreadingMode threads) {
-        String openEndpoint = Polling.freeEndpoint();
-        String closedEndpoint = Polling.freeEndpoint();
+        String openEndpoint = TestEndpoints.freeEndpoint();
+        String closedEndpoint = TestEndpoints.freeEndpoint();
         TransportConfig config =
-                config(1, Polling.freeEndpoint(), new Peer(2, openEndpoint), new Peer(3, closedEndpoint));
+                config(1, TestEndpoints.freeEndpoint(), new Peer(2, openEndpoint), new Peer(3, closedEndpoint));
         try (NodeTransport node2 = NodeTransport.open(config(2, openEndpoint));
                 NodeTransport node1 =
                         NodeTransport.open(config.withDriver(config.driver().withThreadingMode(threads)))) {
-            Polling.until("node 3 unreachable and message received by node 2", () -> {
+            Wait.until("node 3 unreachable and message received by node 2", () -> {
                 node1.doSendWork();
                 node1.sendToPeer(2, buffer, 0, put("knock"));
                 node1.sendToPeer(3, buffer, 0, put("knock"));
@@ -146,13 +147,13 @@ class NodeTransportTest {
 
     @Test
     void reconnectsToRestartedPeer() {
-        String endpoint1 = Polling.freeEndpoint();
-        String endpoint2 = Polling.freeEndpoint();
+        String endpoint1 = TestEndpoints.freeEndpoint();
+        String endpoint2 = TestEndpoints.freeEndpoint();
         try (NodeTransport node1 = NodeTransport.open(config(1, endpoint1, new Peer(2, endpoint2)))) {
             for (int incarnation = 0; incarnation < 2; incarnation++) {
                 received.clear();
                 try (NodeTransport node2 = NodeTransport.open(config(2, endpoint2, new Peer(1, endpoint1)))) {
-                    Polling.until("message received", () -> {
+                    Wait.until("message received", () -> {
                         node1.doSendWork();
                         node1.sendToPeer(2, buffer, 0, put("hello"));
                         node2.pollRaft(collector("two"), 10);
@@ -166,7 +167,7 @@ class NodeTransportTest {
     @ParameterizedTest
     @EnumSource(DriverThreadingMode.class)
     void respondsToClientOnTheSamePort(DriverThreadingMode threads) {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         TransportConfig config =
                 config(1, endpoint).withDriver(DriverConfig.embedded().withThreadingMode(threads));
         try (NodeTransport node = NodeTransport.open(config);
@@ -184,7 +185,7 @@ class NodeTransportTest {
 
     @Test
     void clientFallsBackToShortTermsAndItsDisconnectClosesTheEgress() {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         try (NodeTransport node = NodeTransport.open(config(1, endpoint).withLengths(TERM_LENGTH, 1 << 20, 8192));
                 TestClient client = new TestClient(node, endpoint, 2 << 20, null)) {
             client.exchange("search", "found");
@@ -199,7 +200,7 @@ class NodeTransportTest {
 
     @Test
     void closesOnlyUnauthenticatedConnectionsAfterTheirTimeOrBytes() {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         AtomicLong nowNs = new AtomicLong();
         try (NodeTransport node = NodeTransport.open(config(1, endpoint), nowNs::get);
                 TestClient member = new TestClient(node, endpoint, TERM_LENGTH, null);
@@ -221,8 +222,8 @@ class NodeTransportTest {
 
     @Test
     void exchangesMessagesOverIpc() {
-        try (NodeTransport node =
-                        NodeTransport.open(config(1, Polling.freeEndpoint()).withIpcIngress(true));
+        try (NodeTransport node = NodeTransport.open(
+                        config(1, TestEndpoints.freeEndpoint()).withIpcIngress(true));
                 TestClient client = new TestClient(node, Channels.IPC, TERM_LENGTH, null)) {
             client.exchange("ping", "pong");
         }
@@ -230,7 +231,7 @@ class NodeTransportTest {
 
     @Test
     void countsAndDropsOversizedRequest() {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         try (NodeTransport node = NodeTransport.open(config(1, endpoint).withLengths(TERM_LENGTH, TERM_LENGTH, 1024));
                 TestClient client = new TestClient(node, endpoint, TERM_LENGTH, null)) {
             client.send("x".repeat(1025));
@@ -241,7 +242,7 @@ class NodeTransportTest {
 
     @Test
     void portInUseErrorIncludesEndpointAndHint() {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         try (NodeTransport portOwner = NodeTransport.open(config(1, endpoint))) {
             assertThatThrownBy(() -> NodeTransport.open(config(2, endpoint)))
                     .isInstanceOfSatisfying(
@@ -255,7 +256,7 @@ class NodeTransportTest {
 
     @Test
     void reportsPortInUseWithExternalDriver() throws Exception {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         try (DriverHandle driver =
                         DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 6);
                 DatagramSocket other = new DatagramSocket(Channels.resolve(endpoint))) {
@@ -272,11 +273,11 @@ class NodeTransportTest {
     void failsNodeWhenDriverIsLost() {
         DriverHandle driver = DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 7);
         TransportConfig config =
-                config(1, Polling.freeEndpoint()).withDriver(DriverConfig.external(driver.directory()));
+                config(1, TestEndpoints.freeEndpoint()).withDriver(DriverConfig.external(driver.directory()));
         try (NodeTransport node = NodeTransport.open(config)) {
             assertThat(node.doSendWork()).isZero();
             driver.close();
-            Polling.until("driver loss detected", node::isFailed);
+            Wait.until("driver loss detected", node::isFailed);
             assertThatThrownBy(node::doSendWork)
                     .isInstanceOfSatisfying(
                             FaultException.class,
@@ -288,14 +289,14 @@ class NodeTransportTest {
 
     @Test
     void partitionSilentlyDropsMessagesUntilHealed() {
-        String endpoint1 = Polling.freeEndpoint();
-        String endpoint2 = Polling.freeEndpoint();
+        String endpoint1 = TestEndpoints.freeEndpoint();
+        String endpoint2 = TestEndpoints.freeEndpoint();
         SeededLinkFaults faults = new SeededLinkFaults(11, SeededLinkFaults.Rates.NONE);
         long[] nowNs = {0};
         try (NodeTransport node1 = NodeTransport.open(
                         config(1, endpoint1, new Peer(2, endpoint2)).withFaults(faults), () -> nowNs[0]);
                 NodeTransport node2 = NodeTransport.open(config(2, endpoint2))) {
-            Polling.untilSent(node1, () -> node1.sendToPeer(2, buffer, 0, put("before")));
+            TestEndpoints.untilSent(node1, () -> node1.sendToPeer(2, buffer, 0, put("before")));
             faults.partition(2);
             assertThat(node1.sendToPeer(2, buffer, 0, put("during"))).isEqualTo(SendOutcome.SENT);
             faults.heal(2);
@@ -305,7 +306,7 @@ class NodeTransportTest {
             nowNs[0] = 1;
             assertThat(node1.doSendWork()).isEqualTo(1);
             assertThat(node2.doSendWork()).isZero();
-            Polling.until("both remaining messages received", () -> {
+            Wait.until("both remaining messages received", () -> {
                 node2.pollRaft(collector("two"), 10);
                 return received.size() == 2;
             });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.grape.codecs.MessageLimits;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import java.time.Duration;
@@ -53,9 +54,9 @@ class PeerPublisherTest {
 
     @Test
     void replacesAttemptThatNeverReachesTheNode() {
-        var spec = new StreamSpec(Polling.freeEndpoint(), StreamId.INGRESS, TERM_LENGTH, null);
+        var spec = new StreamSpec(TestEndpoints.freeEndpoint(), StreamId.INGRESS, TERM_LENGTH, null);
         try (PeerPublisher publisher = new PeerPublisher(driver, spec, () -> 0, () -> nowNs)) {
-            Polling.until("second attempt", () -> {
+            Wait.until("second attempt", () -> {
                 nowNs += TimeUnit.MILLISECONDS.toNanos(100);
                 offer(publisher, 8);
                 assertThat(publisher.failure())
@@ -69,7 +70,7 @@ class PeerPublisherTest {
     @ParameterizedTest
     @ValueSource(ints = {StreamId.RAFT, StreamId.RAFT + StreamId.TLS_OFFSET})
     void probeDetectsWaitingPeerButNotWaitingClient(int peerStreamId) {
-        String endpoint = Polling.freeEndpoint();
+        String endpoint = TestEndpoints.freeEndpoint();
         String channel = Channels.publicationUri(endpoint, TERM_LENGTH);
         try (var client = aeron().addPublication(channel, StreamId.INGRESS)) {
             assertThat(PeerProbe.listen(endpoint, Duration.ofMillis(500))).isEmpty();
@@ -84,19 +85,19 @@ class PeerPublisherTest {
 
     @Test
     void offerReturnsNotConnectedUntilPeerSubscribes() {
-        String channel = Channels.publicationUri(Polling.freeEndpoint(), TERM_LENGTH);
+        String channel = Channels.publicationUri(TestEndpoints.freeEndpoint(), TERM_LENGTH);
         try (PeerPublisher publisher = publisher(termLength -> channel, 3, System::nanoTime)) {
             assertThat(offer(publisher, 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
             assertThat(publisher.isConnected()).isFalse();
-            Polling.until("publication registered", () -> {
+            Wait.until("publication registered", () -> {
                 offer(publisher, 8);
                 return publisher.maxMessageLength() > 0;
             });
             assertThat(offer(publisher, 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
             try (Subscription peer = aeron().addSubscription(channel, 3)) {
-                Polling.until("sent", () -> offer(publisher, 8) == SendOutcome.SENT);
+                Wait.until("sent", () -> offer(publisher, 8) == SendOutcome.SENT);
                 assertThat(publisher.isConnected()).isTrue();
-                Polling.until("received", () -> peer.poll((buffer, offset, length, header) -> {}, 10) > 0);
+                Wait.until("received", () -> peer.poll((buffer, offset, length, header) -> {}, 10) > 0);
             }
             assertThat(publisher.counters().get(SendOutcome.NOT_CONNECTED)).isGreaterThanOrEqualTo(2);
             assertThat(publisher.counters().get(SendOutcome.SENT)).isEqualTo(1);
@@ -106,9 +107,9 @@ class PeerPublisherTest {
 
     @Test
     void rejectsMessageLongerThanOneEighthOfTerm() {
-        String channel = Channels.publicationUri(Polling.freeEndpoint(), TERM_LENGTH);
+        String channel = Channels.publicationUri(TestEndpoints.freeEndpoint(), TERM_LENGTH);
         try (PeerPublisher publisher = publisher(termLength -> channel, 3, System::nanoTime)) {
-            Polling.until("publication registered", () -> {
+            Wait.until("publication registered", () -> {
                 offer(publisher, 8);
                 return publisher.maxMessageLength() == TERM_LENGTH / 8;
             });
@@ -122,8 +123,8 @@ class PeerPublisherTest {
         String channel = "aeron:ipc?term-length=" + TERM_LENGTH;
         try (Subscription slowSubscriber = aeron().addSubscription(channel, 31);
                 PeerPublisher publisher = publisher(termLength -> channel, 31, System::nanoTime)) {
-            Polling.until("back-pressure", () -> offer(publisher, 4096) == SendOutcome.BACK_PRESSURED);
-            Polling.until("back pressure released", () -> {
+            Wait.until("back-pressure", () -> offer(publisher, 4096) == SendOutcome.BACK_PRESSURED);
+            Wait.until("back pressure released", () -> {
                 slowSubscriber.poll((buffer, offset, length, header) -> {}, 100);
                 return offer(publisher, 4096) == SendOutcome.SENT;
             });
@@ -132,15 +133,15 @@ class PeerPublisherTest {
 
     @Test
     void backlogCountsAcceptedButUnsentBytes() {
-        String channel = Channels.publicationUri(Polling.freeEndpoint(), TERM_LENGTH);
+        String channel = Channels.publicationUri(TestEndpoints.freeEndpoint(), TERM_LENGTH);
         try (Subscription slowSubscriber = aeron().addSubscription(channel, 3);
                 PeerPublisher publisher = publisher(termLength -> channel, 3, System::nanoTime)) {
             assertThat(publisher.backlogBytes()).isZero();
-            Polling.until("backlog accumulated", () -> {
+            Wait.until("backlog accumulated", () -> {
                 offer(publisher, 1024);
                 return publisher.backlogBytes() > TERM_LENGTH / 4;
             });
-            Polling.until("backlog drained", () -> {
+            Wait.until("backlog drained", () -> {
                 slowSubscriber.poll((buffer, offset, length, header) -> {}, 100);
                 return publisher.backlogBytes() == 0;
             });
@@ -153,7 +154,7 @@ class PeerPublisherTest {
         try (Subscription peer = aeron().addSubscription(channel, 35);
                 PeerPublisher publisher = publisher(termLength -> channel, 35, System::nanoTime)) {
             for (int sent = 0; sent < 5 * TERM_LENGTH / 1000; sent++) {
-                Polling.until("sent", () -> {
+                Wait.until("sent", () -> {
                     peer.poll((buffer, offset, length, header) -> {}, 10);
                     return offer(publisher, 1000) == SendOutcome.SENT;
                 });
@@ -173,11 +174,11 @@ class PeerPublisherTest {
                         termLength -> attempts.getAndIncrement() == 0 ? nearMaxPositionChannel : freshChannel,
                         32,
                         System::nanoTime)) {
-            Polling.until("maximum position reached", () -> {
+            Wait.until("maximum position reached", () -> {
                 peer.poll((buffer, offset, length, header) -> {}, 10);
                 return offer(publisher, 1000) == SendOutcome.MAX_POSITION_EXCEEDED;
             });
-            Polling.until("sent on new publication", () -> {
+            Wait.until("sent on new publication", () -> {
                 peer.poll((buffer, offset, length, header) -> {}, 10);
                 return offer(publisher, 1000) == SendOutcome.SENT;
             });
@@ -191,14 +192,14 @@ class PeerPublisherTest {
     void retriesFailedRegistrationAfterDelay() {
         try (PeerPublisher publisher =
                 publisher(termLength -> "aeron:udp?endpoint=localhost:1|mtu=7", 33, () -> nowNs)) {
-            Polling.until("first registration attempt", () -> {
+            Wait.until("first registration attempt", () -> {
                 offer(publisher, 8);
                 return offer(publisher, 8) == SendOutcome.NOT_CONNECTED
                         && publisher.counters().get(SendOutcome.NOT_CONNECTED) > 50;
             });
             assertThat(publisher.openCount()).isEqualTo(1);
             // The retry delay starts when the driver reports the failure, so keep advancing the clock.
-            Polling.until("second registration attempt", () -> {
+            Wait.until("second registration attempt", () -> {
                 nowNs += TimeUnit.MILLISECONDS.toNanos(100);
                 offer(publisher, 8);
                 return publisher.openCount() == 2;

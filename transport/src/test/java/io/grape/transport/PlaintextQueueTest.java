@@ -2,6 +2,7 @@ package io.grape.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Wait;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -20,12 +21,12 @@ class PlaintextQueueTest {
                 var message = new UnsafeBuffer(new byte[Integer.BYTES]);
                 for (int i = 0; i < FRAMES; i++) {
                     message.putInt(0, i, ByteOrder.LITTLE_ENDIAN);
-                    Polling.until("accepted", () -> queue.offer(~id, message, 1, message, 1, 3));
+                    Wait.until("accepted", () -> queue.offer(~id, message, 1, message, 1, 3));
                 }
             });
         }
         ByteBuffer stream = ByteBuffer.allocate(SENDERS * FRAMES * 16).order(ByteOrder.LITTLE_ENDIAN);
-        Polling.until("all frames", () -> {
+        Wait.until("all frames", () -> {
             for (ByteBuffer page = queue.poll(); page != null; page = queue.poll()) {
                 queue.trim();
                 stream.put(page);

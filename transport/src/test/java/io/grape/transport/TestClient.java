@@ -3,6 +3,7 @@ package io.grape.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.GrapeException;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.tls.TlsContext;
@@ -46,7 +47,7 @@ final class TestClient implements AutoCloseable {
     }
 
     void until(String description, BooleanSupplier condition) {
-        Polling.until(description, () -> {
+        Wait.until(description, () -> {
             publisher.doSendWork();
             publisher.poll(onReply, 64);
             if (egress != null) {

@@ -2,6 +2,7 @@ package io.grape.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Wait;
 import io.grape.transport.tls.DevelopmentCa;
 import io.grape.transport.tls.TlsContext;
 import io.grape.transport.tls.TlsFiles;
@@ -35,7 +36,7 @@ class TlsTransportTest {
     @TempDir
     private Path directory;
 
-    private final String endpoint = Polling.freeEndpoint();
+    private final String endpoint = TestEndpoints.freeEndpoint();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final List<UnsafeBuffer> received = new ArrayList<>();
     private final AtomicLong skippedNs = new AtomicLong();
@@ -104,7 +105,7 @@ class TlsTransportTest {
         assertThat(client(node, endpoint.replace("localhost", "127.0.0.1"), files)
                         .awaitFailure())
                 .hasMessageContaining("No subject alternative names matching IP address 127.0.0.1");
-        String plain = Polling.freeEndpoint();
+        String plain = TestEndpoints.freeEndpoint();
         assertThat(client(node(plain, null), plain, files).awaitFailure()).hasMessageContaining("does not use TLS");
     }
 
@@ -205,7 +206,7 @@ class TlsTransportTest {
             }
             sent.add(messages);
             Thread.ofPlatform()
-                    .start(() -> messages.forEach(message -> Polling.until(
+                    .start(() -> messages.forEach(message -> Wait.until(
                             "sent", () -> peer.sendToPeer(2, message, 0, message.capacity()) == SendOutcome.SENT)));
         }
         run(peer, node, () -> received.size() == 300);
@@ -235,7 +236,7 @@ class TlsTransportTest {
     }
 
     private NodeTransport peerOf(String address, TlsFiles tls) {
-        NodeTransport peer = node(Polling.freeEndpoint(), tls);
+        NodeTransport peer = node(TestEndpoints.freeEndpoint(), tls);
         peer.addPeer(new Peer(2, address));
         return peer;
     }
@@ -256,7 +257,7 @@ class TlsTransportTest {
     }
 
     private void run(NodeTransport peer, NodeTransport node, BooleanSupplier isDone) {
-        Polling.until("the peers", () -> {
+        Wait.until("the peers", () -> {
             peer.doSendWork();
             node.doSendWork();
             node.pollRaft(handler, 64);

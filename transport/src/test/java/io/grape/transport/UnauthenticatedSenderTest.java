@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.grape.platform.testing.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class UnauthenticatedSenderTest {
     private static final int TERM_LENGTH = 64 << 10;
 
-    private final String endpoint = Polling.freeEndpoint();
+    private final String endpoint = TestEndpoints.freeEndpoint();
     private final NodeTransport node = NodeTransport.open(TransportConfig.of(1, endpoint, List.of()));
 
     @AfterEach
@@ -99,7 +100,7 @@ class UnauthenticatedSenderTest {
     private void awaitRepliesToAnotherHost(int bytes) throws IOException {
         try (DatagramChannel other = socket("127.0.0.2")) {
             int[] received = {0};
-            Polling.until("replies", () -> {
+            Wait.until("replies", () -> {
                 sendSetup(other, StreamId.INGRESS, -1, TERM_LENGTH);
                 node.pollIngress((message, offset, length, sessionId) -> true, 10);
                 received[0] += drain(other);

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.grape.benchmarks.chaos.nodes.MethodReplacement;
-import io.grape.cli.demo.cluster.Await;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -84,8 +83,7 @@ class ReferenceSystemsTest {
             return home.resolve(BareLogMember.LOG_FILE);
         });
         Thread.ofPlatform().daemon().start(task);
-        Await.until(
-                "member " + number, Duration.ofMinutes(1), () -> Files.exists(home.resolve(BareLogMember.READY_FILE)));
+        Wait.until("member " + number, () -> Files.exists(home.resolve(BareLogMember.READY_FILE)));
         return task;
     }
 }

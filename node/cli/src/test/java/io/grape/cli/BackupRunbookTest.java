@@ -2,9 +2,9 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
 import io.grape.client.ReplicaPlacement;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,9 +37,8 @@ class BackupRunbookTest {
                 runNext(nodes);
                 assertThat(RecoveryFixture.countPoints(client)).isEqualTo(100);
                 RecoveryFixture.upsertPoints(client, 150);
-                Await.until(
+                Wait.until(
                         "node 1 to apply the write",
-                        RecoveryFixture.TIMEOUT,
                         () -> client.node(1).statusAsync(0).join().points() == 250);
             }
             nodes.wipe(2, 3);
@@ -63,14 +62,10 @@ class BackupRunbookTest {
         try (GrapeClient client = nodes.connect(1)) {
             assertThat(homes(client)).containsExactly(1, 1, 1);
             nodes.join(client, 2);
-            Await.until(
-                    "a home group on node 2",
-                    RecoveryFixture.TIMEOUT,
-                    () -> homes(client).contains(2));
+            Wait.until("a home group on node 2", () -> homes(client).contains(2));
             assertThat(homes(client)).containsExactlyInAnyOrder(1, 1, 2);
-            Await.until(
+            Wait.until(
                     "node 2 to receive every point",
-                    RecoveryFixture.TIMEOUT,
                     () -> client.node(2).statusAsync(0).join().points() == 251);
         }
     }

@@ -3,7 +3,6 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -16,6 +15,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.TestPorts;
 import java.io.PrintWriter;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * node.
  */
 class ClusterScaleOutTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int POINTS = 200;
 
     @TempDir
@@ -100,7 +99,7 @@ class ClusterScaleOutTest {
                         .isEqualTo(ExitCode.OK);
                 assertThat(out.toString()).contains("Node 1 is joining at", "node 2", "group 1: leader");
                 first.close();
-                Await.until("a leader without node 0", TIMEOUT, () -> second.leaderNodeId() > 0);
+                Wait.until("a leader without node 0", () -> second.leaderNodeId() > 0);
                 assertThat(third.config().nodeId()).isEqualTo(2);
                 write(client, points, 2 * POINTS);
                 long[] ids = LongStream.range(0, 3 * POINTS).toArray();
@@ -108,7 +107,7 @@ class ClusterScaleOutTest {
                                 .presentCount())
                         .isEqualTo(3 * POINTS);
                 try (GrapeNode restarted = launch(0)) {
-                    Await.until("node 0 to catch up", TIMEOUT, () -> pointCount(client, 0) == 3 * POINTS);
+                    Wait.until("node 0 to catch up", () -> pointCount(client, 0) == 3 * POINTS);
                     assertThat(restarted.config().initialMembers()).containsExactly(0);
                     assertThatThrownBy(() -> client.admin().removeNode(0))
                             .as("node 0 still hosts replicas")
@@ -129,7 +128,7 @@ class ClusterScaleOutTest {
 
     /** Waits until nodes 0 and 2 are no longer voters in any group, so that no quorum depends on them. */
     private static void awaitRemoved(GrapeClient client) {
-        Await.until("nodes 0 and 2 to be removed", TIMEOUT, () -> {
+        Wait.until("nodes 0 and 2 to be removed", () -> {
             try {
                 ReplicaPlacement placement = client.admin().placement();
                 return placement.isSettled() && !placement.hasNode(0) && !placement.hasNode(2);
@@ -157,7 +156,7 @@ class ClusterScaleOutTest {
 
     /** Waits until the node is a cluster member and has replicated every point. */
     private static void awaitCaughtUp(GrapeClient client, int nodeId) {
-        Await.until("node " + nodeId, TIMEOUT, () -> {
+        Wait.until("node " + nodeId, () -> {
             try {
                 return client.memberIds().contains(nodeId)
                         && client.node(nodeId).status().points() == POINTS;

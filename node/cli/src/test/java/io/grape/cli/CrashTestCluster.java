@@ -7,12 +7,12 @@ import io.grape.cli.demo.Repository;
 import io.grape.cli.demo.WordVectors;
 import io.grape.cli.demo.WriteStream;
 import io.grape.cli.demo.WriteVerifier;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.model.schema.Metric;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +106,7 @@ final class CrashTestCluster implements AutoCloseable {
     }
 
     void await(String description, BooleanSupplier condition) {
-        Await.until(description + reproductionHint, timeout, condition);
+        Wait.until(description + reproductionHint, condition::getAsBoolean);
     }
 
     /** Waits for the replicas to converge, then asserts that every node has every acknowledged write intact. */

@@ -3,7 +3,6 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -17,6 +16,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.transport.tls.DevelopmentCa;
 import java.io.IOException;
@@ -43,7 +43,6 @@ import picocli.CommandLine;
 
 /** Grows and shrinks clusters with the command lines that an operator uses. */
 class JoinSystemTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int POINTS = 6000;
 
     @TempDir
@@ -142,7 +141,7 @@ class JoinSystemTest {
         assertThat(serve("b", join + "--config @b.yaml --port " + TestPorts.free())
                         .nodeId())
                 .isOne();
-        Await.until("the new node to follow", TIMEOUT, () -> running.get("b").leaderNodeId() >= 0);
+        Wait.until("the new node to follow", () -> running.get("b").leaderNodeId() >= 0);
         assertThatThrownBy(() -> serve("b", join + "--config @b.yaml --port 9"))
                 .hasMessageContaining("the node has joined at");
     }
@@ -188,9 +187,8 @@ class JoinSystemTest {
     }
 
     private void awaitReady(String name) {
-        Await.until(
+        Wait.until(
                 "the repair of node " + name,
-                TIMEOUT,
                 () -> running.get(name).statusPages().get("/readyz", "").status() == 200);
     }
 
@@ -243,9 +241,8 @@ class JoinSystemTest {
 
     /** Waits until the cluster has rebalanced itself, and returns the number of points that each node holds. */
     private static long[] awaitBalanced(GrapeClient client, int nodes) {
-        Await.until(
+        Wait.until(
                 "balance on " + nodes + " nodes",
-                TIMEOUT,
                 () -> isBalanced(client.admin().placement(), nodes)
                         && !client.shards().rebalance().isRunning());
         ReplicaPlacement placement = client.admin().placement();
@@ -263,10 +260,7 @@ class JoinSystemTest {
                 .mapToLong(replica -> status.apply(replica.nodeId()).commitIndex())
                 .max()
                 .orElseThrow();
-        Await.until(
-                "node " + nodeId + " to catch up",
-                TIMEOUT,
-                () -> status.apply(nodeId).appliedIndex() >= committed);
+        Wait.until("node " + nodeId + " to catch up", () -> status.apply(nodeId).appliedIndex() >= committed);
         return status.apply(nodeId).points();
     }
 

@@ -3,7 +3,6 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.ClusterMonitor;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionInfo;
@@ -11,6 +10,7 @@ import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ class LargeMigrationSystemTest {
             }
             cluster.startAll();
             try (GrapeClient client = ClusterMonitor.connect(cluster, TIMEOUT, Duration.ofMinutes(2))) {
-                Await.until(
+                Wait.until(
                         "one replica per group",
                         TIMEOUT,
                         () -> client.shards().table().groups().stream()
@@ -105,7 +105,7 @@ class LargeMigrationSystemTest {
                                         .hits())
                                 .hasSize(10))) {
             client.shards().move(0, destination);
-            Await.until(
+            Wait.until(
                     "the cutover",
                     TIMEOUT,
                     () -> client.node(sourceNodes.getFirst())

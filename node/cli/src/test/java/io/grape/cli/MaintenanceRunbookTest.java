@@ -2,13 +2,13 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.node.SmallDisk;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.tls.DevelopmentCa;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +85,7 @@ class MaintenanceRunbookTest {
                 UnaryOperator<String> connect = command -> command + " -e " + nodes.endpoint(1);
                 assertThat(runbook.runNext(connect)).contains("archive");
                 runbook.runNext(connect);
-                Await.until("writes to resume", RecoveryFixture.TIMEOUT, () -> tryUpsert(client, "recent", written));
+                Wait.until("writes to resume", () -> tryUpsert(client, "recent", written));
                 assertThat(client.collection("recent").points()).isEqualTo(written + 1);
             }
         }

@@ -2,7 +2,6 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -11,6 +10,7 @@ import io.grape.client.Rebalance;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.TestNode;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
 import io.grape.shards.planner.MoveReason;
 import io.grape.shards.rebalance.MoveState;
@@ -78,10 +78,7 @@ class RebalanceCommandTest {
 
             assertThat(rebalance("pause")).contains("paused");
             assertThat(rebalance("run")).contains("Started rebalance run 1");
-            Await.until(
-                    "the run to start",
-                    Duration.ofSeconds(30),
-                    () -> client.shards().rebalance().isRunning());
+            Wait.until("the run to start", () -> client.shards().rebalance().isRunning());
             Rebalance paused = client.shards().rebalance();
             assertThat(paused.isPaused()).isTrue();
             assertThat(paused.count(MoveState.PENDING)).isEqualTo(MOVED_SHARDS);
@@ -101,9 +98,8 @@ class RebalanceCommandTest {
             assertThat(node.leaderNodeId()).isZero();
             assertThat(client.shards().rebalance().isPaused()).isTrue();
             assertThat(rebalance("resume")).contains("run 1 in progress");
-            Await.until(
+            Wait.until(
                     "balance",
-                    Duration.ofSeconds(60),
                     () -> shardCount(client.shards().table(), 1) == SHARDS / 2
                             && !client.shards().rebalance().isRunning());
             Rebalance finished = client.shards().rebalance();
@@ -127,10 +123,7 @@ class RebalanceCommandTest {
                 .boxed()
                 .toList();
         groupOneShards.forEach(shard -> client.shards().move(shard, 2));
-        Await.until(
-                "shards to migrate",
-                Duration.ofSeconds(60),
-                () -> shardCount(client.shards().table(), 2) == SHARDS / 2 + MOVED_SHARDS);
+        Wait.until("shards to migrate", () -> shardCount(client.shards().table(), 2) == SHARDS / 2 + MOVED_SHARDS);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -12,6 +11,7 @@ import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.TestPorts;
 import java.io.IOException;
@@ -142,9 +142,8 @@ final class RecoveryFixture implements AutoCloseable {
     /** Waits until a node has applied all committed entries, then stops it and moves its data directory aside. */
     Path stopAndMoveAside(int nodeId) {
         try (GrapeClient client = connect(nodeId)) {
-            Await.until(
+            Wait.until(
                     "all replicas to catch up",
-                    TIMEOUT,
                     () -> ClusterReport.of(client).groups().stream().allMatch(group -> group.maxLag() == 0));
         }
         stop(nodeId);
@@ -164,7 +163,7 @@ final class RecoveryFixture implements AutoCloseable {
     void join(GrapeClient client, int nodeId) {
         client.admin().addNode(nodeId, endpoint(nodeId));
         start(nodeId);
-        Await.until("node " + nodeId + " to host its replicas", TIMEOUT, () -> {
+        Wait.until("node " + nodeId + " to host its replicas", () -> {
             ReplicaPlacement placement = client.admin().placement();
             return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
         });
@@ -188,9 +187,8 @@ final class RecoveryFixture implements AutoCloseable {
     }
 
     void awaitPage(int nodeId, String path, String text) {
-        Await.until(
+        Wait.until(
                 path + " of node " + nodeId + " to contain " + text,
-                TIMEOUT,
                 () -> page(nodeId, path).contains(text));
     }
 

@@ -3,9 +3,9 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
 import io.grape.cluster.metadata.ClusterRecovery;
+import io.grape.platform.testing.Wait;
 import io.grape.store.checkpoint.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,7 +84,7 @@ class RecoveryScenario {
 
     private static void assertNodeThreeHasNoVote(RecoveryFixture nodes) {
         try (GrapeClient client = nodes.connect(1)) {
-            Await.until("yellow health with all nodes up", RecoveryFixture.TIMEOUT, () -> {
+            Wait.until("yellow health with all nodes up", () -> {
                 ClusterReport report = ClusterReport.of(client);
                 return report.allNodesReachable()
                         && report.health().equals("yellow")

@@ -3,7 +3,6 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -21,6 +20,7 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.PlacementSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.testing.TestPayloads;
 import java.io.IOException;
@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests replica placement under write load while nodes join, drain, leave and fail. */
 class ReplicasSystemTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int POINTS = 300;
 
     @TempDir
@@ -127,7 +126,7 @@ class ReplicasSystemTest {
     }
 
     private static void await(GrapeClient client, String description, Predicate<ReplicaPlacement> condition) {
-        Await.until(description, TIMEOUT, () -> {
+        Wait.until(description, () -> {
             try {
                 return condition.test(client.admin().placement());
             } catch (GrapeException ex) {
@@ -176,10 +175,7 @@ class ReplicasSystemTest {
                         .containsPattern("\\] ([45]) of \\1 moved")
                         .contains("Node 4 is drained. Run 'grape node remove 4'");
                 run("node", "remove", "4");
-                Await.until(
-                        "node 4 to be removed",
-                        TIMEOUT,
-                        () -> !client.memberIds().contains(4));
+                Wait.until("node 4 to be removed", () -> !client.memberIds().contains(4));
                 stop(4);
                 stop(3);
                 assertThat(run("node", "replace", "3", "2")).contains("Replaced node 3 with node 2");
@@ -273,7 +269,7 @@ class ReplicasSystemTest {
             move(group, sourceNode, targetNode);
             Path replicaDirectory =
                     directory.resolve("n" + sourceNode).resolve("collections").resolve("" + group.groupId());
-            Await.until("the deletion", TIMEOUT, () -> !Files.exists(replicaDirectory));
+            Wait.until("the deletion", () -> !Files.exists(replicaDirectory));
             stop(sourceNode);
             launch(sourceNode);
             assertThat(replicaDirectory).doesNotExist();
@@ -282,9 +278,8 @@ class ReplicasSystemTest {
             verifyWrites(client, points, acknowledged);
             assertThat(files(replicaDirectory)).isNotEmpty();
             int other = group.replicas().getFirst().nodeId();
-            Await.until(
+            Wait.until(
                     "the same state on both nodes",
-                    TIMEOUT,
                     () -> status(client, sourceNode, group).appliedIndex()
                                     == status(client, other, group).appliedIndex()
                             && status(client, sourceNode, group).stateHash()
@@ -353,7 +348,7 @@ class ReplicasSystemTest {
 
     /** Retries a batch that is rejected during an ownership change. The upsert is idempotent. */
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
-        Await.until("a batch", TIMEOUT, () -> {
+        Wait.until("a batch", () -> {
             try {
                 client.upsert(points, batch);
                 return true;

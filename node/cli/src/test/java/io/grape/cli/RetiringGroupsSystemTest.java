@@ -3,7 +3,6 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -21,6 +20,7 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.PlacementSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.testing.TestPayloads;
 import java.io.PrintWriter;
@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class RetiringGroupsSystemTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int POINTS = 200;
     private static final int SHARDS = 16;
 
@@ -111,7 +110,7 @@ class RetiringGroupsSystemTest {
     }
 
     private static void await(GrapeClient client, String description, Predicate<ReplicaPlacement> condition) {
-        Await.until(description, TIMEOUT, () -> {
+        Wait.until(description, () -> {
             try {
                 return condition.test(client.admin().placement());
             } catch (GrapeException ex) {
@@ -238,7 +237,7 @@ class RetiringGroupsSystemTest {
 
     /** Retries a batch that is rejected during an ownership change. The upsert is idempotent. */
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
-        Await.until("a batch", TIMEOUT, () -> {
+        Wait.until("a batch", () -> {
             try {
                 client.upsert(points, batch);
                 return true;

@@ -2,8 +2,8 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.cli.demo.cluster.Await;
 import io.grape.platform.JavaCommand;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ final class Shell implements AutoCloseable {
 
     /** Waits for a condition, and fails with the log of any node that exits meanwhile. */
     void await(String description, BooleanSupplier condition) {
-        Await.until(description, TIMEOUT, () -> {
+        Wait.until(description, () -> {
             nodes.forEach((node, process) -> assertThat(process.isAlive())
                     .as(() -> run("tail " + log(node)))
                     .isTrue());

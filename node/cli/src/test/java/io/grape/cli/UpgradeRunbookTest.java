@@ -14,12 +14,11 @@ import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.shards.health.ClusterHealth;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows {@code docs/how-to/upgrade.md} under load. Nodes with a capped feature version stand for the old release. */
 @Timeout(120)
 class UpgradeRunbookTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int OLD = FeatureVersion.INITIAL;
     private static final int NEW = FeatureVersion.LATEST;
 
@@ -73,7 +71,6 @@ class UpgradeRunbookTest {
                 restart(nodes, client, 1, NEW);
                 Wait.until(
                         "activation",
-                        TIMEOUT,
                         () -> client.admin().status().groups().stream()
                                 .flatMap(group -> group.replicas().stream())
                                 .allMatch(replica -> replica.activeFeatureVersion() == NEW));
@@ -86,7 +83,6 @@ class UpgradeRunbookTest {
                 assertThat(points.describe().points()).isEqualTo(acknowledged.get());
                 Wait.until(
                         "equal replicas",
-                        TIMEOUT,
                         () -> client.admin().status().groups().stream()
                                 .allMatch(group -> group.replicas().size() == 3
                                         && group.replicas().stream()
@@ -128,16 +124,15 @@ class UpgradeRunbookTest {
     }
 
     private void awaitProgress(GrapeClient client) {
-        Wait.until("green", TIMEOUT, () -> client.admin().status().health() == ClusterHealth.GREEN);
+        Wait.until("green", () -> client.admin().status().health() == ClusterHealth.GREEN);
         long target = acknowledged.get() + 20;
-        Wait.until("more writes", TIMEOUT, () -> load.isDone() || acknowledged.get() >= target);
+        Wait.until("more writes", () -> load.isDone() || acknowledged.get() >= target);
         assertThat(load).isNotDone();
     }
 
     private static void awaitBlockedBy(CollectionClient points, String nodeIds) {
         Wait.until(
                 "the reports of nodes " + nodeIds,
-                TIMEOUT,
                 () -> assertThatThrownBy(points::compact)
                         .hasMessageContaining("requires feature version 2, but version 1 is active")
                         .actual()

@@ -7,6 +7,7 @@ import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.http.Route;
 import io.grape.node.GrapeNode;
+import io.grape.platform.testing.Wait;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -117,10 +117,10 @@ class SecuredClusterTest {
         ApiKey.Generated replacement = ApiKey.generate("new", Role.READ, new SecureRandom());
         keys.replaceAll(key -> key.role() == Role.READ ? replacement.key() : key);
         KeyFile.write(directory.resolve("keys"), keys);
-        while (status(new Route("GET", "/migrations", null, null), cluster.key(Role.READ)) != 401
-                || status(list, replacement.token()) == 503) {
-            LockSupport.parkNanos(50_000_000);
-        }
+        Wait.until(
+                "the key file to be reloaded",
+                () -> status(new Route("GET", "/migrations", null, null), cluster.key(Role.READ)) == 401
+                        && status(list, replacement.token()) != 503);
         assertThat(status(list, replacement.token())).isEqualTo(200);
     }
 
@@ -149,10 +149,10 @@ class SecuredClusterTest {
         assertThat(cluster.send(gateway, key, "GET", "/collections?timeout=1", "")
                         .statusCode())
                 .isEqualTo(408);
-        HttpResponse<String> probe;
-        while ((probe = cluster.send(gateway, "", "GET", "/readyz", "")).statusCode() == 200) {
-            LockSupport.parkNanos(50_000_000);
-        }
+        Wait.until(
+                "the node to become unready",
+                () -> cluster.send(gateway, "", "GET", "/readyz", "").statusCode() != 200);
+        HttpResponse<String> probe = cluster.send(gateway, "", "GET", "/readyz", "");
         assertThat(probe.body()).contains("unavailable", "/cluster/health").doesNotContain("group");
         try (GrapeNode _ = GrapeNode.launch(cluster.node(leader).config())) {
             increment.run();

@@ -8,7 +8,7 @@ import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.CheckpointSettings;
-import io.grape.store.testing.Wait;
+import io.grape.platform.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +59,7 @@ class AdminRequestCommitTest {
     }
 
     private static int awaitSettledLeader(TestNodes nodes, GrapeClient client) {
-        Wait.until("three settled replicas", TIMEOUT, () -> group(client).isSettled());
+        Wait.until("three settled replicas", () -> group(client).isSettled());
         return nodes.node(1).leaderNodeId();
     }
 

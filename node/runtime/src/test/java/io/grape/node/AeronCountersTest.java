@@ -9,10 +9,9 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
-import io.grape.store.testing.Wait;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,7 @@ class AeronCountersTest {
             long index = client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
                     .position()
                     .index();
-            Wait.until("the counters to update", Duration.ofSeconds(30), () -> {
+            Wait.until("the counters to update", () -> {
                 Map<String, Long> values = counters(aeron);
                 return values.getOrDefault("9415 grape 0 group 1 applied", 0L) >= index
                         && values.getOrDefault("9422 grape 0 sessions", 0L) == 1;

@@ -23,9 +23,9 @@ import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.testing.TestPayloads;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ class CollectionOperationsTest {
                 .isGreaterThanOrEqualTo(deleted.position().index());
         grape.client().dropCollection("counted");
         // The drop propagates asynchronously from the metadata group to the data group.
-        Wait.until("the collection to be dropped", Duration.ofSeconds(30), () -> isUnknown(collection));
+        Wait.until("the collection to be dropped", () -> isUnknown(collection));
     }
 
     @Test

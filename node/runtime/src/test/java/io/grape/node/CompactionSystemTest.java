@@ -11,12 +11,11 @@ import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that compaction reclaims the space of overwritten points while they remain readable. */
 class CompactionSystemTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int POINTS = 500;
     private static final int ROUNDS = 50;
     /** Rounds written during compaction, whose deleted rows may remain. */
@@ -50,7 +48,7 @@ class CompactionSystemTest {
                 write(client, points, round);
             }
             int[] nextRound = {round};
-            Wait.until("deleted rows to be reclaimed", TIMEOUT, () -> {
+            Wait.until("deleted rows to be reclaimed", () -> {
                 if (nextRound[0] < ROUNDS + CONCURRENT_ROUNDS) {
                     write(client, points, nextRound[0]++);
                 }
@@ -58,7 +56,7 @@ class CompactionSystemTest {
                 return deletedRows(node) < ROUNDS * POINTS / 2;
             });
             round = nextRound[0] - 1;
-            Wait.until("the old store to be deleted", TIMEOUT, () -> stores().size() == 1);
+            Wait.until("the old store to be deleted", () -> stores().size() == 1);
             assertThat(stores().getFirst()).contains("~");
             assertPoints(client, points, round);
         }

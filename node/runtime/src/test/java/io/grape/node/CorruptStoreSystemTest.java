@@ -5,8 +5,8 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class CorruptStoreSystemTest {
             int victim = 2;
             // Wait for a checkpoint: with a complete log, the node would recover by replay instead of from its peers.
             CheckpointCounters before = nodes.node(victim).checkpointCounters(1);
-            Wait.until("a checkpoint", TIMEOUT, () -> before.completed() > 0);
+            Wait.until("a checkpoint", () -> before.completed() > 0);
             write(client, points, 0, 500);
             for (String kind : List.of("segment-0-0", "checkpoints/1", "checkpoints/0")) {
                 nodes.stop(victim);
@@ -62,15 +62,15 @@ class CorruptStoreSystemTest {
                     continue;
                 }
                 CheckpointCounters counters = nodes.node(victim).checkpointCounters(1);
-                Wait.until("a snapshot after corruption of " + kind, TIMEOUT, () -> counters.installed() > 0);
-                Wait.until("the repair to finish", TIMEOUT, () -> !counters.isUnderRepair());
+                Wait.until("a snapshot after corruption of " + kind, () -> counters.installed() > 0);
+                Wait.until("the repair to finish", () -> !counters.isUnderRepair());
             }
             // With another node stopped, the quorum depends on the repaired node.
             nodes.stop(3);
             write(client, points, POINTS, POINTS + 20);
             for (int id = 0; id < POINTS + 20; id += 7) {
                 int pointId = id;
-                Wait.until("point " + id + " at the repaired node", TIMEOUT, () -> hasPoint(client, points, pointId));
+                Wait.until("point " + id + " at the repaired node", () -> hasPoint(client, points, pointId));
             }
         }
     }

@@ -24,14 +24,13 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -46,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class DataCompatibilityTest {
     private static final Path FIXTURES = Path.of("src/test/fixtures");
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int POINTS = 640;
     private static final UUID LOGGED_ID = new UUID(7, 7);
 
@@ -127,7 +125,7 @@ class DataCompatibilityTest {
             films.upsert(IntStream.range(0, POINTS)
                     .mapToObj(DataCompatibilityTest::point)
                     .toList());
-            Wait.until("the graphs", TIMEOUT, () -> films.describe().unindexedVectors() == 0);
+            Wait.until("the graphs", () -> films.describe().unindexedVectors() == 0);
             // Catalog changes reach every group, so all of them take a checkpoint and compact their logs.
             IntStream.rangeClosed(1, 100).forEach(films::setDefaultEf);
         }

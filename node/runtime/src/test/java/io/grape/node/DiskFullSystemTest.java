@@ -13,11 +13,10 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
-import io.grape.store.testing.Wait;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.agrona.CloseHelper;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class DiskFullSystemTest {
     private static final int DIMENSION = 1024;
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     private Path directory;
@@ -90,7 +88,7 @@ class DiskFullSystemTest {
 
             client.dropCollection("points");
 
-            Wait.until("the dropped collection's space to be reclaimed", TIMEOUT, () -> tryUpsert(client, next, 0));
+            Wait.until("the dropped collection's space to be reclaimed", () -> tryUpsert(client, next, 0));
         }
     }
 
@@ -137,7 +135,7 @@ class DiskFullSystemTest {
             assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);
             assertThat(ex.getMessage()).containsPattern("compacted 0 of 1 replicas.*needs \\d+ bytes");
             disk.freeSpace();
-            Wait.until("writes to resume", TIMEOUT, () -> tryUpsert(client, points, 10));
+            Wait.until("writes to resume", () -> tryUpsert(client, points, 10));
             CompactionResult result = client.on(points).compact();
             assertThat(result.bytesAfter()).isLessThan(result.bytesBefore());
             assertThat(client.collection("points").points()).isEqualTo(11 - deleted);

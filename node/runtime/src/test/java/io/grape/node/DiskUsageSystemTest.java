@@ -15,8 +15,8 @@ import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
-import io.grape.store.testing.Wait;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -104,8 +104,8 @@ class DiskUsageSystemTest {
 
             grape.client().delete(points, LongStream.range(10, 16_000).toArray());
 
-            Wait.until("the store to shrink", TIMEOUT, () -> bytes(directory.resolve("collections")) < 256 << 10);
-            Wait.until("the journal to shrink to three segments", TIMEOUT, () -> bytes(directory) < 49 << 20);
+            Wait.until("the store to shrink", () -> bytes(directory.resolve("collections")) < 256 << 10);
+            Wait.until("the journal to shrink to three segments", () -> bytes(directory) < 49 << 20);
             assertHasTenPoints(grape.client(), points);
         }
     }

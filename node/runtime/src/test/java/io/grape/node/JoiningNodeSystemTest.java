@@ -12,10 +12,10 @@ import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.journal.JournalSet;
 import io.grape.server.TestPorts;
 import io.grape.server.status.StatusPages;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests joining a cluster with a configuration that lists only one existing member. */
 class JoiningNodeSystemTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -81,7 +80,7 @@ class JoiningNodeSystemTest {
     private void join(GrapeClient client, int nodeId) {
         client.admin().addNode(nodeId, members.get(nodeId).endpoint());
         launch(nodeId);
-        Wait.until("node " + nodeId + " to host its assigned replicas", TIMEOUT, () -> {
+        Wait.until("node " + nodeId + " to host its assigned replicas", () -> {
             try {
                 ReplicaPlacement placement = client.admin().placement();
                 return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
@@ -103,7 +102,7 @@ class JoiningNodeSystemTest {
             join(client, 2);
         }
         running.remove(0).close();
-        Wait.until("a leader without node 0", TIMEOUT, () -> running.get(1).leaderNodeId() > 0);
+        Wait.until("a leader without node 0", () -> running.get(1).leaderNodeId() > 0);
         launch(0);
         try (GrapeClient client = connect(0, 1, 2)) {
             join(client, 3);
@@ -116,8 +115,7 @@ class JoiningNodeSystemTest {
         members.add(new MemberConfig(0, "localhost:" + TestPorts.free(), false));
         launch(0);
         try (GrapeClient client = connect(0)) {
-            Wait.until(
-                    "a settled node", TIMEOUT, () -> client.admin().placement().isSettled());
+            Wait.until("a settled node", () -> client.admin().placement().isSettled());
             client.admin().addNode(1, "localhost:" + TestPorts.free());
             ReplicaPlacement placement = client.admin().placement();
             assertThat(placement.isSettled()).isFalse();
@@ -155,7 +153,7 @@ class JoiningNodeSystemTest {
         }
         launch(0);
         StatusPages pages = running.get(0).statusPages();
-        Wait.until("node 0 to be ready", TIMEOUT, () -> pages.get("/readyz", "").status() == 200);
+        Wait.until("node 0 to be ready", () -> pages.get("/readyz", "").status() == 200);
         try (GrapeClient client = connect(0, 1, 2)) {
             CollectionInfo points = client.collection("points");
             running.remove(1).close();

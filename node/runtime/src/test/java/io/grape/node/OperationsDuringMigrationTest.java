@@ -22,9 +22,9 @@ import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
 import io.grape.store.testing.TestPayloads;
-import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +101,6 @@ class OperationsDuringMigrationTest {
                     adminClient.shards().move(shard, groupId);
                     Wait.until(
                             "shard " + shard + " to migrate",
-                            Duration.ofSeconds(60),
                             () -> adminClient.shards().table().groupOf(shard) == groupId);
                     migrated.incrementAndGet();
                 }
@@ -267,7 +266,7 @@ class OperationsDuringMigrationTest {
                 .boxed()
                 .toList();
         migrating.forEach(shard -> client.shards().move(shard, to));
-        Wait.until("both feeds to report every migration", Duration.ofSeconds(60), () -> {
+        Wait.until("both feeds to report every migration", () -> {
             List<Change> sourceChanges = readChanges(from);
             List<Change> destinationChanges = readChanges(to);
             return migrating.stream().allMatch(shard -> {

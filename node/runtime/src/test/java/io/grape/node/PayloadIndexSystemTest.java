@@ -16,7 +16,7 @@ import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.where.WhereParser;
 import io.grape.node.config.CheckpointSettings;
-import io.grape.store.testing.Wait;
+import io.grape.platform.testing.Wait;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,23 +64,15 @@ class PayloadIndexSystemTest {
                 for (int round = 0; round < 500; round++) {
                     films.upsert(points(50, 100));
                 }
-                Wait.until(
-                        "compaction",
-                        TIMEOUT,
-                        () -> indexedStores(nodes).stream().allMatch(name -> name.contains("~")));
+                Wait.until("compaction", () -> indexedStores(nodes).stream().allMatch(name -> name.contains("~")));
                 awaitIndexedAnswer(nodes, 1);
                 nodes.start(3);
                 Wait.until(
-                        "a snapshot",
-                        TIMEOUT,
-                        () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+                        "a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
                 awaitIndexedAnswer(nodes, 3);
                 assertThat(indexedStores(nodes)).hasSize(1);
                 client.dropCollection("films");
-                Wait.until(
-                        "the files to be deleted",
-                        TIMEOUT,
-                        () -> indexedStores(nodes).isEmpty());
+                Wait.until("the files to be deleted", () -> indexedStores(nodes).isEmpty());
             }
         }
     }
@@ -90,7 +82,7 @@ class PayloadIndexSystemTest {
                 client.createCollection("films", CollectionSchema.empty().withVector("words", VectorSpec.bm25())));
         films.upsert(points(0, 100));
         films.createIndex("year", IndexType.INTEGER);
-        Wait.until("the index", TIMEOUT, () -> films.describe().unindexedPayloads() == 0);
+        Wait.until("the index", () -> films.describe().unindexedPayloads() == 0);
         assertThat(films.query(QUERY).explain()).contains("year");
         films.update(Update.setPayload(Selector.where(WhereParser.parse("year = 12")), Map.of("year", "unknown")));
         return films;
@@ -108,11 +100,10 @@ class PayloadIndexSystemTest {
         try (GrapeClient client = nodes.connectTo(nodeId)) {
             Wait.until(
                     "the collection",
-                    TIMEOUT,
                     () -> !client.node(nodeId).listCollections().isEmpty());
             CollectionClient films =
                     client.on(client.node(nodeId).listCollections().getFirst()).withConsistency(Consistency.LOCAL);
-            Wait.until("an indexed answer from node " + nodeId, TIMEOUT, () -> {
+            Wait.until("an indexed answer from node " + nodeId, () -> {
                 QueryResult result = films.query(QUERY);
                 return result.explain().contains("year")
                         && result.hits().stream()

@@ -22,8 +22,8 @@ import io.grape.node.config.OperationSettings;
 import io.grape.node.config.PlacementSettings;
 import io.grape.node.config.SecuritySettings;
 import io.grape.node.config.ThreadSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -64,7 +64,6 @@ class QuarantineSystemTest {
             int intact = damaged % 3 + 1;
             Wait.until(
                     "a checkpoint",
-                    TIMEOUT,
                     () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex()
                             >= written.positions().getFirst().index());
             int absent = intact % 3 + 1;
@@ -88,7 +87,6 @@ class QuarantineSystemTest {
             assertThat(page(nodes, damaged, "/readyz")).contains("unavailable");
             Wait.until(
                     "the report",
-                    TIMEOUT,
                     () -> page(nodes, intact, "/cluster/health").contains("on node " + damaged + " is quarantined"));
             assertThat(page(nodes, intact, "/cluster/health")).contains("\"yellow\"");
             assertThat(page(nodes, intact, "/readyz")).contains("\"ok\"");
@@ -104,7 +102,6 @@ class QuarantineSystemTest {
                     .join());
             Wait.until(
                     "green",
-                    TIMEOUT,
                     () -> IntStream.rangeClosed(1, 3)
                             .allMatch(id -> page(nodes, id, "/cluster/health").contains("green")));
         }
@@ -143,12 +140,10 @@ class QuarantineSystemTest {
                     .index();
             Wait.until(
                     "a checkpoint",
-                    TIMEOUT,
                     () -> nodes.node(1).checkpointCounters(GROUP).lastIndex() >= index);
             String file = corrupt(nodes.directoryOf(1));
 
-            Wait.until(
-                    "the scrub", TIMEOUT, () -> status(client, 1).corruption().contains(file));
+            Wait.until("the scrub", () -> status(client, 1).corruption().contains(file));
         }
     }
 
@@ -164,14 +159,13 @@ class QuarantineSystemTest {
             int intact = damaged % 3 + 1;
             Wait.until(
                     "a checkpoint",
-                    TIMEOUT,
                     () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex() >= index);
             corrupt(nodes.directoryOf(damaged));
 
             client.shards().move(0, 2);
             client.shards().move(1, 2);
 
-            Wait.until("the migration", TIMEOUT, () -> status(client, intact).points() == 0);
+            Wait.until("the migration", () -> status(client, intact).points() == 0);
             assertIntact(client.get(points, IDS, true, Consistency.LINEARIZABLE));
             awaitRepair(nodes, damaged);
         }
@@ -187,11 +181,10 @@ class QuarantineSystemTest {
             for (int damaged : List.of(1, 2)) {
                 Wait.until(
                         "a checkpoint",
-                        TIMEOUT,
                         () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex() >= index);
                 corrupt(nodes.directoryOf(damaged));
             }
-            Wait.until("both repairs", TIMEOUT, () -> {
+            Wait.until("both repairs", () -> {
                 assertThat(client.shards().table().groups())
                         .allMatch(group -> group.members().size() >= 4);
                 return isRepaired(nodes, 1) && isRepaired(nodes, 2);
@@ -210,7 +203,6 @@ class QuarantineSystemTest {
             long index = Consistency.atLeast(load(client, points).positions()).minPosition(GROUP);
             Wait.until(
                     "a checkpoint",
-                    TIMEOUT,
                     () -> nodes.node(2).checkpointCounters(GROUP).lastIndex() >= index);
             corrupt(nodes.directoryOf(2));
             assertThatThrownBy(() -> client.node(2).get(points, IDS, true)).hasMessageContaining("quarantined");
@@ -228,7 +220,6 @@ class QuarantineSystemTest {
             }
             Wait.until(
                     "a recycled segment",
-                    TIMEOUT,
                     () -> page(nodes, 2, "/metrics")
                             .lines()
                             .anyMatch(line -> line.matches("grape_journal_recycled_segments_total\\S* [1-9].*")));
@@ -237,7 +228,7 @@ class QuarantineSystemTest {
     }
 
     private static void awaitRepair(TestNodes nodes, int nodeId) {
-        Wait.until("the repair", TIMEOUT, () -> isRepaired(nodes, nodeId));
+        Wait.until("the repair", () -> isRepaired(nodes, nodeId));
     }
 
     private static boolean isRepaired(TestNodes nodes, int nodeId) {

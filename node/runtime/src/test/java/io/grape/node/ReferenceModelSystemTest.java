@@ -12,8 +12,8 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.reference.ComparedCollection;
 import io.grape.platform.JavaCommand;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
-import io.grape.store.testing.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +122,7 @@ class ReferenceModelSystemTest {
     }
 
     private void stepUntil(String event, BooleanSupplier happened) {
-        Wait.until(event, TIMEOUT, () -> {
+        Wait.until(event, () -> {
             steps(1);
             return happened.getAsBoolean();
         });
@@ -131,7 +131,6 @@ class ReferenceModelSystemTest {
     private void compareReplicas() {
         Wait.until(
                 "the payload index",
-                TIMEOUT,
                 () -> collections.getFirst().real().describe().unindexedPayloads() == 0);
         for (int nodeId : nodeIds) {
             try (GrapeClient pinned = nodes.connectTo(nodeId)) {
@@ -197,7 +196,7 @@ class ReferenceModelSystemTest {
         Process process = startProcess();
         try {
             assertThat(status(1, 1).processId()).isEqualTo(process.pid());
-            Wait.until("node 1 to lead", TIMEOUT, () -> {
+            Wait.until("node 1 to lead", () -> {
                 steps(10);
                 int leader = status(1, 1).leaderNodeId();
                 if (leader > 1) {

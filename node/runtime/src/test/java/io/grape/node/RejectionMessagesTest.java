@@ -13,9 +13,9 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.testing.TestPayloads;
-import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -60,7 +60,7 @@ class RejectionMessagesTest {
             client.upsert(films, new PointBatch(2).add(id, QUERY, TestPayloads.ofLength(60_000)));
         }
         // A new leader commits its configured limits asynchronously.
-        Wait.until("the collection limit to apply", Duration.ofSeconds(60), RejectionMessagesTest::isAtLimit);
+        Wait.until("the collection limit to apply", RejectionMessagesTest::isAtLimit);
     }
 
     private static boolean isAtLimit() {

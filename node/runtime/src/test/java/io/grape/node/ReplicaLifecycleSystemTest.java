@@ -13,11 +13,11 @@ import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.PlacementSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,11 +44,11 @@ class ReplicaLifecycleSystemTest {
         try (TestNodes nodes = start(2, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             CollectionInfo points = load(client);
-            Wait.until("one replica", TIMEOUT, () -> members(client).size() == 1);
+            Wait.until("one replica", () -> members(client).size() == 1);
             for (int move = 0; move < 2; move++) {
                 int from = members(client).getFirst();
                 client.admin().moveReplica(GROUP, from, 3 - from);
-                Wait.until("the deletion", TIMEOUT, () -> {
+                Wait.until("the deletion", () -> {
                     assertThat(client.search(points, new float[] {0}, POINTS, Consistency.LINEARIZABLE)
                                     .hits())
                             .hasSize(POINTS);
@@ -63,7 +63,7 @@ class ReplicaLifecycleSystemTest {
             Path manifests = Files.createDirectories(nodes.directoryOf(empty).resolve("checkpoints/1"));
             Path store = Files.createDirectories(nodes.directoryOf(empty).resolve("collections/1/1@200"));
             nodes.start(empty);
-            Wait.until("the repeated deletion", TIMEOUT, () -> !Files.exists(manifests));
+            Wait.until("the repeated deletion", () -> !Files.exists(manifests));
             assertThat(store).doesNotExist();
             assertOnlyCopyIsNotDiscarded(nodes, 3 - empty);
         }
@@ -74,17 +74,14 @@ class ReplicaLifecycleSystemTest {
         try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             load(client);
-            Wait.until("one replica", TIMEOUT, () -> members(client).size() == 1);
+            Wait.until("one replica", () -> members(client).size() == 1);
             int from = members(client).getFirst();
             int to = from % 3 + 1;
             nodes.stop(to);
             client.admin().moveReplica(GROUP, from, to);
             // The metadata group applies the move before this collection.
             client.createCollection("later", 1, Metric.DOT);
-            Wait.until(
-                    "the metadata",
-                    TIMEOUT,
-                    () -> client.node(from).listCollections().size() == 2);
+            Wait.until("the metadata", () -> client.node(from).listCollections().size() == 2);
             assertOnlyCopyIsNotDiscarded(nodes, from);
         }
     }
@@ -94,7 +91,7 @@ class ReplicaLifecycleSystemTest {
         try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             load(client);
-            Wait.until("one replica", TIMEOUT, () -> members(client).size() == 1);
+            Wait.until("one replica", () -> members(client).size() == 1);
             int owner = members(client).getFirst();
             JournalConfig config = nodes.node(owner).replicas().journalOf(GROUP).config();
             nodes.stop(owner);
@@ -126,7 +123,7 @@ class ReplicaLifecycleSystemTest {
         try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             load(client);
-            Wait.until("one replica", TIMEOUT, () -> members(client).size() == 1);
+            Wait.until("one replica", () -> members(client).size() == 1);
             int owner = members(client).getFirst();
             JournalConfig config = nodes.node(owner).replicas().journalOf(GROUP).config();
             nodes.stop(owner);
@@ -148,11 +145,11 @@ class ReplicaLifecycleSystemTest {
         try (TestNodes nodes = start(3, 3);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             CollectionInfo points = load(client);
-            Wait.until("readiness", TIMEOUT, () -> isReady(nodes, 3));
+            Wait.until("readiness", () -> isReady(nodes, 3));
             nodes.stop(3);
             IoUtil.delete(nodes.directoryOf(3).toFile(), false);
             nodes.start(3);
-            Wait.until("the repair", TIMEOUT, () -> isReady(nodes, 3));
+            Wait.until("the repair", () -> isReady(nodes, 3));
             assertThat(client.node(3).statusAsync(GROUP).join().points()).isEqualTo(POINTS);
 
             nodes.stop(1);

@@ -21,11 +21,11 @@ import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;
 import io.grape.node.config.ThreadSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalInspector;
 import io.grape.server.TestPorts;
 import io.grape.store.state.CollectionStore;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -133,7 +133,7 @@ class SelfRepairSystemTest {
         assertThat(store.delete(0, 7)).isTrue();
         store.publish();
         write(1);
-        Wait.until("the quarantine", TIMEOUT, diverged.hosted()::isQuarantined);
+        Wait.until("the quarantine", diverged.hosted()::isQuarantined);
         assertThat(diverged.hosted().state().quarantine().reason()).contains("differ from those of a majority");
         assertRepaired();
         assertThat(digestMismatches())
@@ -152,7 +152,7 @@ class SelfRepairSystemTest {
         for (GrapeNode node : NODES.values()) {
             for (int group = 0; group <= GROUP; group++) {
                 Journal journal = node.replicas().journalOf(group);
-                Wait.until("an intact journal", TIMEOUT, () -> isHealthy(journal));
+                Wait.until("an intact journal", () -> isHealthy(journal));
             }
         }
         CloseHelper.closeAll(NODES.values());
@@ -164,7 +164,6 @@ class SelfRepairSystemTest {
         write(1);
         Wait.until(
                 "three voters",
-                TIMEOUT,
                 () -> NODES.values().stream().allMatch(SelfRepairSystemTest::isReady)
                         && hasThreeVoters(client.admin().placement()));
         Consistency current = Consistency.atLeast(write(1).positions());
@@ -199,7 +198,7 @@ class SelfRepairSystemTest {
 
     private static LocalReplicas.Replica replicaWithRole(boolean isLeader) {
         List<LocalReplicas.Replica> found = new ArrayList<>();
-        Wait.until("a replica in the role", TIMEOUT, () -> {
+        Wait.until("a replica in the role", () -> {
             NODES.values().stream()
                     .map(node -> node.replicas().get(GROUP))
                     .filter(replica -> replica.hosted().status().isLeader() == isLeader)

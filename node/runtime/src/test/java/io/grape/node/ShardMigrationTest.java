@@ -8,10 +8,9 @@ import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
+import io.grape.platform.testing.Wait;
 import io.grape.store.testing.TestPayloads;
-import io.grape.store.testing.Wait;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -43,7 +42,7 @@ class ShardMigrationTest {
             AtomicLong writes = new AtomicLong();
             Thread writer = new Thread(() -> write(points, acknowledged, stop, writes));
             writer.start();
-            Wait.until("ten writes", Duration.ofSeconds(60), () -> writes.get() >= 10);
+            Wait.until("ten writes", () -> writes.get() >= 10);
             for (int shard = 0; shard < SHARDS; shard++) {
                 migrate(client, shard, 3 - client.shards().table().groupOf(shard));
                 assertNoDuplicateHits(client, points);
@@ -64,9 +63,7 @@ class ShardMigrationTest {
     private static void migrate(GrapeClient client, int shard, int groupId) {
         client.shards().move(shard, groupId);
         Wait.until(
-                "shard " + shard + " to migrate",
-                Duration.ofSeconds(60),
-                () -> client.shards().table().groupOf(shard) == groupId);
+                "shard " + shard + " to migrate", () -> client.shards().table().groupOf(shard) == groupId);
     }
 
     /** Each round overwrites every point, with the round number as the payload. */

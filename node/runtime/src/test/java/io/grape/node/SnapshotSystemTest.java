@@ -14,9 +14,9 @@ import io.grape.client.WriteResult;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.config.IndexSettings;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,24 +62,19 @@ class SnapshotSystemTest {
             CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             write(client, collection, 0, 100);
             // Under load, a node may briefly have no known leader.
-            Wait.until(
-                    "a leader",
-                    TIMEOUT,
-                    () -> client.node(1).statusAsync(1).join().leaderNodeId() > 0);
+            Wait.until("a leader", () -> client.node(1).statusAsync(1).join().leaderNodeId() > 0);
             int leader = client.node(1).statusAsync(1).join().leaderNodeId();
             int follower = leader % 3 + 1;
             nodes.stop(follower);
             write(client, collection, 100, ENTRIES);
             nodes.start(follower);
             CheckpointCounters counters = nodes.node(follower).checkpointCounters(1);
-            Wait.until("a snapshot at node " + follower, TIMEOUT, () -> counters.installed() > 0);
+            Wait.until("a snapshot at node " + follower, () -> counters.installed() > 0);
             write(client, collection, ENTRIES, ENTRIES + 50);
             for (int id = 0; id < ENTRIES + 50; id += 37) {
                 int pointId = id;
                 Wait.until(
-                        "point " + id + " at node " + follower,
-                        TIMEOUT,
-                        () -> hasPoint(client, collection, follower, pointId));
+                        "point " + id + " at node " + follower, () -> hasPoint(client, collection, follower, pointId));
             }
         }
     }
@@ -98,7 +93,6 @@ class SnapshotSystemTest {
             for (int node : List.of(1, 2)) {
                 Wait.until(
                         "the indexes",
-                        TIMEOUT,
                         () -> client.node(node).listCollections().stream()
                                 .anyMatch(info -> info.points() == 900
                                         && info.unindexedVectors() + info.unindexedPayloads() == 0));
@@ -107,20 +101,15 @@ class SnapshotSystemTest {
             for (int node : List.of(1, 2)) {
                 Wait.until(
                         "a checkpoint",
-                        TIMEOUT,
                         () -> nodes.node(node).checkpointCounters(1).lastIndex() > 500);
             }
 
             // This node would not start a graph of its own.
             nodes.setIndex(new IndexSettings(true, Integer.MAX_VALUE, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
             nodes.start(3);
-            Wait.until(
-                    "a snapshot",
-                    TIMEOUT,
-                    () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+            Wait.until("a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
             Wait.until(
                     "the last point",
-                    TIMEOUT,
                     () -> !client.node(3).listCollections().isEmpty() && hasPoint(client, collection, 3, 1_299));
             SearchResult result = client.node(3).search(collection, new float[DIMENSION], 3);
             assertThat(result.exact()).isFalse();
@@ -128,7 +117,6 @@ class SnapshotSystemTest {
             for (int node : List.of(1, 2)) {
                 Wait.until(
                         "the copies to be deleted",
-                        TIMEOUT,
                         () -> Files.notExists(nodes.directoryOf(node).resolve("checkpoints/1/exported-indexes")));
             }
         }

@@ -13,8 +13,8 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.HttpSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;
+import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
-import io.grape.store.testing.Wait;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +52,6 @@ class StagedMigrationSystemTest {
                 for (int nodeId : List.of(1, 2)) {
                     Wait.until(
                             "staged rows",
-                            TIMEOUT,
                             () -> client.node(nodeId)
                                             .statusAsync(destination)
                                             .join()
@@ -65,25 +64,22 @@ class StagedMigrationSystemTest {
                 nodes.start(3);
                 Wait.until(
                         "a snapshot",
-                        TIMEOUT,
                         () -> nodes.node(3).checkpointCounters(destination).installed() > 0);
                 assertThat(stagingStores(nodes, 3, destination)).anyMatch(name -> name.contains("@"));
                 Wait.until(
                         "spilled changes",
-                        TIMEOUT,
                         () -> !stagingStores(nodes, 3, table.groupOf(0)).isEmpty());
 
                 client.delete(points, ids[3]);
                 List.of(1, 2, 3).forEach(nodes::stop);
                 nodes.setOperation(OperationSettings.embedded());
                 nodes.startAll();
-                Wait.until("the cutover", TIMEOUT, () -> client.shards().table().groupOf(0) == destination);
+                Wait.until("the cutover", () -> client.shards().table().groupOf(0) == destination);
                 long index = client.delete(points, ids[1]).position().index();
                 for (int nodeId : List.of(1, 2, 3)) {
                     NodeClient node = client.node(nodeId);
                     Wait.until(
                             "the last write",
-                            TIMEOUT,
                             () -> node.statusAsync(destination).join().appliedIndex() >= index);
                     assertThat(node.statusAsync(destination).join().points()).isEqualTo(POINTS - 3);
                     assertThat(node.get(points, new long[] {ids[2]}, true)
@@ -108,7 +104,6 @@ class StagedMigrationSystemTest {
         for (int groupId : List.of(1, 2)) {
             Wait.until(
                     "the removal of the staged files",
-                    TIMEOUT,
                     () -> stagingStores(nodes, nodeId, groupId).isEmpty());
         }
     }

@@ -6,9 +6,9 @@ import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.config.NodeLimits;
-import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -17,7 +17,6 @@ import java.time.Duration;
  * it is closed.
  */
 public final class TestNode {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     /** Retains the log from its first entry, however much a test writes. */
@@ -62,7 +61,7 @@ public final class TestNode {
     /** Starts the node and waits until it leads the metadata group. */
     public GrapeNode launchAndAwaitLeader() {
         GrapeNode node = launch();
-        Wait.until("a leader", TIMEOUT, () -> node.leaderNodeId() == config.nodeId());
+        Wait.until("a leader", () -> node.leaderNodeId() == config.nodeId());
         return node;
     }
 

@@ -9,13 +9,12 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.CpuAffinity;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
-import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ThreadAffinityTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path directory;
@@ -37,10 +35,9 @@ class ThreadAffinityTest {
 
         try (GrapeNode node = GrapeNode.launch(
                 config("{pipeline: %d, sync: %d, apply: %d, query: %d}".formatted(last, last, first, first)))) {
-            Wait.until("a leader", TIMEOUT, () -> node.leaderNodeId() == 0);
+            Wait.until("a leader", () -> node.leaderNodeId() == 0);
             Wait.until(
                     "only the configured threads to be pinned",
-                    TIMEOUT,
                     () -> boundTo(last).equals(List.of("grape-sync-0", "pipeline"))
                             && boundTo(first).equals(List.of("apply", "query")));
         }

@@ -15,8 +15,8 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.ThreadSettings;
 import io.grape.node.config.ThreadingMode;
+import io.grape.platform.testing.Wait;
 import io.grape.store.testing.TestPayloads;
-import io.grape.store.testing.Wait;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -82,7 +82,7 @@ class ThreadingSystemTest {
             replica = new WeakReference<>(nodes.node(1).replicas().get(1).raft());
             nodes.stop(1);
         }
-        Wait.until("the replica to be collected", TIMEOUT, () -> {
+        Wait.until("the replica to be collected", () -> {
             System.gc();
             return replica.get() == null;
         });
@@ -124,7 +124,7 @@ class ThreadingSystemTest {
                         .mapToLong(Thread::threadId)
                         .toArray();
                 assertThat(threadIds).hasSize(4);
-                Wait.until("a round without allocation", TIMEOUT, () -> {
+                Wait.until("a round without allocation", () -> {
                     long before = allocatedBytes(threadIds);
                     for (int id = 0; id < 4; id++) {
                         client.upsert(points, new PointBatch(1).add(id, new float[] {id}));
@@ -162,7 +162,7 @@ class ThreadingSystemTest {
                 int destination = client.shards().table().groupOf(0) % 3 + 1;
                 client.shards().move(0, destination);
                 writeAndVerify(client);
-                Wait.until("the migration", TIMEOUT, () -> {
+                Wait.until("the migration", () -> {
                     client.search(client.collection("points"), new float[] {0}, 1, Consistency.LINEARIZABLE);
                     return client.shards().table().groupOf(0) == destination;
                 });

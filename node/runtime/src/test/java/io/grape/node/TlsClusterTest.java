@@ -15,9 +15,9 @@ import io.grape.node.config.HttpSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
-import io.grape.store.testing.Wait;
 import io.grape.transport.tls.DevelopmentCa;
 import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;
@@ -77,19 +77,15 @@ class TlsClusterTest {
                 for (int node : List.of(1, 2)) {
                     Wait.until(
                             "a checkpoint",
-                            TIMEOUT,
                             () -> nodes.node(node).checkpointCounters(1).lastIndex() > 500);
                 }
 
                 nodes.start(3);
 
                 Wait.until(
-                        "a snapshot",
-                        TIMEOUT,
-                        () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+                        "a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
                 Wait.until(
                         "equal replicas",
-                        TIMEOUT,
                         () -> client.node(3).statusAsync(1).join().stateHash()
                                 == client.node(1).statusAsync(1).join().stateHash());
             }

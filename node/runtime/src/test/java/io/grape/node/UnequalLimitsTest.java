@@ -8,8 +8,8 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.store.config.NodeLimits;
-import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -31,7 +31,7 @@ class UnequalLimitsTest {
                                 GrapeException.class,
                                 ex -> assertThat(ex.code()).isEqualTo(ErrorCode.COLLECTION_LIMIT));
 
-                Wait.until("the metadata replicas to converge", TIMEOUT, () -> distinctStateHashes(client) == 1);
+                Wait.until("the metadata replicas to converge", () -> distinctStateHashes(client) == 1);
             }
         }
     }

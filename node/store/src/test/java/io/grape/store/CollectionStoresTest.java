@@ -1,19 +1,18 @@
 package io.grape.store;
 
+import io.grape.platform.testing.Wait;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.state.WorkloadMonitor;
-import io.grape.store.testing.Wait;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -42,7 +41,6 @@ class CollectionStoresTest {
             try (CollectionStore store = stores.open(path, section)) {
                 Wait.until(
                         "the id map",
-                        Duration.ofMinutes(1),
                         () -> ((MappedStore) store).points().stats().idMapEntries() > 0);
             } finally {
                 startupTask.complete(null);

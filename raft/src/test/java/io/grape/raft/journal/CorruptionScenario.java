@@ -2,6 +2,7 @@ package io.grape.raft.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.HardState;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.nio.ByteBuffer;
@@ -11,8 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -84,11 +83,9 @@ class CorruptionScenario {
 
     /** Waits for the pool to free recycled segments in the background, so that the next open is deterministic. */
     private void awaitNoSegmentBelow(long sequence) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (files.sequences().stream().anyMatch(existing -> existing < sequence)) {
-            assertThat(System.nanoTime()).as("segments freed in time").isLessThan(deadlineNs);
-            LockSupport.parkNanos(100_000);
-        }
+        Wait.until(
+                "the segments to be freed",
+                () -> files.sequences().stream().allMatch(existing -> existing >= sequence));
     }
 
     /** Applies a random operation that a follower could perform. Committed entries never change. */

@@ -1,8 +1,8 @@
 package io.grape.raft.journal;
 
-import static io.grape.raft.journal.RecyclingTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Wait;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentPool;
 import java.io.IOException;
@@ -44,7 +44,7 @@ class FreeSegmentsTest {
 
     private void useAndFree() {
         List<Segment> segments = takeSegments();
-        await(() -> pool.readyCount() == 1);
+        Wait.until("the segment pool", () -> pool.readyCount() == 1);
         segments.forEach(pool::recycle);
     }
 
@@ -56,12 +56,12 @@ class FreeSegmentsTest {
     void freedSegmentsAreReusedWithoutCreatingFiles() {
         pool.start(Thread::new, NEVER);
         useAndFree();
-        await(() -> pool.readyCount() == FREED + 1);
+        Wait.until("the segment pool", () -> pool.readyCount() == FREED + 1);
         String[] before = fileNames();
 
         useAndFree();
 
-        await(() -> pool.readyCount() == FREED + 1);
+        Wait.until("the segment pool", () -> pool.readyCount() == FREED + 1);
         assertThat(fileNames()).containsExactlyInAnyOrder(before);
     }
 
@@ -71,7 +71,7 @@ class FreeSegmentsTest {
 
         useAndFree();
 
-        await(() -> fileNames().length == 1 && pool.readyCount() == 1);
+        Wait.until("the segment pool", () -> fileNames().length == 1 && pool.readyCount() == 1);
     }
 
     @Test
@@ -81,9 +81,9 @@ class FreeSegmentsTest {
 
         pool.releaseFreeSegments();
 
-        await(() -> fileNames().length == 1 && pool.readyCount() == 1);
+        Wait.until("the segment pool", () -> fileNames().length == 1 && pool.readyCount() == 1);
         useAndFree();
-        await(() -> pool.readyCount() == FREED + 1);
+        Wait.until("the segment pool", () -> pool.readyCount() == FREED + 1);
     }
 
     @Test
@@ -93,6 +93,6 @@ class FreeSegmentsTest {
 
         useAndFree();
 
-        await(() -> fileNames().length == 4 && pool.readyCount() == 4);
+        Wait.until("the segment pool", () -> fileNames().length == 4 && pool.readyCount() == 4);
     }
 }

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.HardState;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,14 +19,6 @@ class RecyclingTest {
 
     @TempDir
     Path directory;
-
-    static void await(BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("condition met before timeout").isLessThan(deadlineNs);
-            LockSupport.parkNanos(200_000);
-        }
-    }
 
     private static void write(Journal journal, GroupLog log, int entries) {
         for (int i = 0; i < entries; i++) {
@@ -241,8 +231,10 @@ class RecyclingTest {
             while (journal.checkAdmission() == ErrorCode.OK) {
                 append(log, 1, 400);
                 journal.flush();
-                await(() -> journal.segmentAvailability()
-                        != io.grape.raft.journal.segment.SegmentPool.Availability.PREPARING);
+                Wait.until(
+                        "the segment pool",
+                        () -> journal.segmentAvailability()
+                                != io.grape.raft.journal.segment.SegmentPool.Availability.PREPARING);
                 files.usableBytes = 1_000;
                 assertThat(log.lastIndex()).isLessThan(50);
             }
@@ -251,7 +243,7 @@ class RecyclingTest {
             log.hardState(9, 2, 1);
             journal.flush();
             files.usableBytes = Long.MAX_VALUE;
-            await(() -> journal.checkAdmission() == ErrorCode.OK);
+            Wait.until("the segment pool", () -> journal.checkAdmission() == ErrorCode.OK);
             for (int i = 0; i < 20; i++) {
                 append(log, 9, 400);
                 journal.flush();
@@ -264,7 +256,10 @@ class RecyclingTest {
         FaultyFiles files = new FaultyFiles();
         try (Journal journal = Journals.open(directory, files)) {
             GroupLog log = journal.group(1);
-            await(() -> journal.segmentAvailability() == io.grape.raft.journal.segment.SegmentPool.Availability.READY);
+            Wait.until(
+                    "the segment pool",
+                    () -> journal.segmentAvailability()
+                            == io.grape.raft.journal.segment.SegmentPool.Availability.READY);
             files.failSync = true;
             FaultException fault = null;
             for (int i = 0; i < 100 && fault == null; i++) {

@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.HardState;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -44,13 +43,8 @@ class RepairTest {
 
     /** Waits for the pool to free a segment in the background. Until then, recovery would still find the corruption. */
     private void awaitNoSegment(long sequence) {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (files.sequences().contains(sequence)) {
-            assertThat(System.nanoTime())
-                    .as("segment %d freed in time", sequence)
-                    .isLessThan(deadlineNs);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        Wait.until(
+                "segment " + sequence + " to be freed", () -> !files.sequences().contains(sequence));
     }
 
     private void corrupt(long position) {

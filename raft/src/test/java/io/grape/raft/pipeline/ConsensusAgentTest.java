@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.testing.Wait;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -248,11 +249,10 @@ class ConsensusAgentTest {
         long accepted = offered - node.responses.size();
 
         node.files.usableBytes = Long.MAX_VALUE;
-        long deadlineNs = System.nanoTime() + 30_000 * MS;
-        while ((node.appliedBytes < accepted * body.capacity() || node.journal.checkAdmission() != ErrorCode.OK)
-                && System.nanoTime() < deadlineNs) {
+        Wait.until("writes to be admitted", () -> {
             runSteps(1, true); // the segment pool creates the next segment in the background
-        }
+            return node.appliedBytes >= accepted * body.capacity() && node.journal.checkAdmission() == ErrorCode.OK;
+        });
         assertThat(node.appliedBytes).isEqualTo(accepted * body.capacity());
         node.responses.clear();
         propose(node, 1, "again");

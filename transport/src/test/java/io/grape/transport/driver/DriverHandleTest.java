@@ -8,7 +8,7 @@ import io.aeron.Subscription;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.transport.Polling;
+import io.grape.transport.TestEndpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class DriverHandleTest {
                 DriverConfig.embedded().withDirectory(directory).withThreadingMode(DriverThreadingMode.POLLER);
         Set<Thread> initialThreads = Thread.getAllStackTraces().keySet();
         try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
-            Subscription subscription = Polling.subscribeOnEphemeralPort(driver, 7);
+            Subscription subscription = TestEndpoints.subscribeOnEphemeralPort(driver, 7);
             ExclusivePublication publication =
                     driver.aeron().addExclusivePublication("aeron:udp?endpoint=" + subscription.resolvedEndpoint(), 7);
             UnsafeBuffer message = new UnsafeBuffer(new byte[] {42});

@@ -6,7 +6,8 @@ import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.driver.status.SystemCounterDescriptor;
-import io.grape.transport.Polling;
+import io.grape.platform.testing.Wait;
+import io.grape.transport.TestEndpoints;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ class DriverSelectorTest {
         DriverConfig config =
                 DriverConfig.embedded().withThreadingMode(threads).withDirectory(tempDir.resolve("driver"));
         try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
-            Subscription subscription = Polling.subscribeOnEphemeralPort(driver, 7);
+            Subscription subscription = TestEndpoints.subscribeOnEphemeralPort(driver, 7);
             ExclusivePublication publication = driver.aeron()
                     .addExclusivePublication("aeron:udp?mtu=1408|endpoint=" + subscription.resolvedEndpoint(), 7);
             List<byte[]> received = new ArrayList<>();
@@ -122,12 +123,12 @@ class DriverSelectorTest {
             for (int i = 0; i < 1_500; i++) {
                 byte[] message = new byte[random.nextInt(1, 20_000)];
                 random.nextBytes(message);
-                Polling.until("offer accepted", () -> {
+                Wait.until("offer accepted", () -> {
                     driver.doWork();
                     return subscription.isConnected() && publication.offer(new UnsafeBuffer(message)) > 0;
                 });
                 driver.idle().wake();
-                Polling.until("message received", () -> {
+                Wait.until("message received", () -> {
                     driver.doWork();
                     subscription.poll(assembler, 100);
                     return !received.isEmpty();
@@ -145,7 +146,7 @@ class DriverSelectorTest {
         DriverConfig config = DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER);
         try (DriverHandle receiver = DriverHandle.forClient(config.withDirectory(tempDir.resolve("in")), 1);
                 DriverHandle sender = DriverHandle.forClient(config.withDirectory(tempDir.resolve("out")), 2)) {
-            Subscription subscription = Polling.subscribeOnEphemeralPort(receiver, 7);
+            Subscription subscription = TestEndpoints.subscribeOnEphemeralPort(receiver, 7);
             ExclusivePublication publication =
                     sender.aeron().addExclusivePublication("aeron:udp?endpoint=" + subscription.resolvedEndpoint(), 7);
             while (!subscription.isConnected() || !publication.isConnected()) {

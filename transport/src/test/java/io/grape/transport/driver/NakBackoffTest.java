@@ -9,7 +9,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
-import io.grape.transport.Polling;
+import io.grape.transport.TestEndpoints;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -102,7 +102,7 @@ class NakBackoffTest {
     void driverAppliesBackoffToPersistentGap() throws IOException {
         try (DriverHandle driver = DriverHandle.forClient(
                         DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER), 111);
-                Subscription subscription = Polling.subscribeOnEphemeralPort(driver, 1);
+                Subscription subscription = TestEndpoints.subscribeOnEphemeralPort(driver, 1);
                 DatagramChannel sender = DatagramChannel.open()) {
             URI receiver = URI.create("udp://" + subscription.resolvedEndpoint());
             sender.connect(new InetSocketAddress(receiver.getHost(), receiver.getPort()))

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.benchmarks.process.Subprocess;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -17,6 +16,7 @@ import io.grape.model.schema.Metric;
 import io.grape.node.EmbeddedGrape;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.JavaCommand;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.tls.DevelopmentCa;
@@ -146,7 +146,7 @@ class ContainerScenario {
     }
 
     private static void runUntilConnected(List<ClientCore> clients, BooleanSupplier isDone) {
-        Await.until("all sessions", TIMEOUT, () -> {
+        Wait.until("all sessions", () -> {
             clients.forEach(ClientCore::doWork);
             return isDone.getAsBoolean() && clients.stream().allMatch(client -> client.connectedNodeId() == 0);
         });

@@ -7,7 +7,6 @@ import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.benchmarks.process.Subprocess;
 import io.grape.cli.GrapeCli;
 import io.grape.cli.demo.ClusterMonitor;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.Hosts;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -15,6 +14,7 @@ import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.node.EmbeddedGrape;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,9 +88,8 @@ class MultiHostScenario {
     }
 
     private static void awaitResponse(ClusterMonitor monitor) {
-        Await.until(
+        Wait.until(
                 "a response from the remote node",
-                TIMEOUT,
                 () -> monitor.status(REMOTE_NODE).isPresent());
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cli.ExitCode;
 import io.grape.cli.GrapeCli;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
 import io.grape.client.ClientConfig;
@@ -34,6 +33,7 @@ import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.vectors.model.Row;
 import java.io.IOException;
@@ -93,9 +93,8 @@ class BackupTest {
                 .connectTimeout(TIMEOUT)
                 .requestTimeout(TIMEOUT)
                 .build());
-        Await.until(
+        Wait.until(
                 "one data group per node",
-                TIMEOUT,
                 () -> client.admin().placement().groups().stream()
                                 .filter(group -> group.replicas().size() == 1)
                                 .count()
@@ -313,7 +312,7 @@ class BackupTest {
         new Restorer(client, repository(), true).restore(manifest.collections());
         List<Change> steps = new ArrayList<>();
         ChangeFeed feed = client.changes(start);
-        Await.until("the drop", TIMEOUT, () -> {
+        Wait.until("the drop", () -> {
             steps.addAll(feed.poll(TIMEOUT));
             return steps.stream().anyMatch(step -> step.kind() == Change.Kind.DROPPED);
         });
@@ -482,7 +481,7 @@ class BackupTest {
         try (GrapeClient admin = GrapeClient.connect(ClientConfig.of(endpoint()))) {
             int destination = 3 - admin.shards().table().groupOf(shard);
             admin.shards().withTimeout(TIMEOUT).move(shard, destination);
-            Await.until("the migration", TIMEOUT, () -> admin.shards().table().groupOf(shard) == destination);
+            Wait.until("the migration", () -> admin.shards().table().groupOf(shard) == destination);
         }
     }
 

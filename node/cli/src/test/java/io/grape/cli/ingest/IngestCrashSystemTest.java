@@ -8,7 +8,6 @@ import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.Repository;
 import io.grape.cli.demo.WordVectors;
 import io.grape.cli.demo.WriteVerifier;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionInfo;
@@ -18,6 +17,7 @@ import io.grape.model.query.Hit;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Metric;
 import io.grape.platform.JavaCommand;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,7 +133,7 @@ class IngestCrashSystemTest {
     }
 
     private static void awaitPoints(GrapeClient client, Process ingester, int points) {
-        Await.until(points + " points, or the importer to exit", TIMEOUT, () -> {
+        Wait.until(points + " points, or the importer to exit", () -> {
             return !ingester.isAlive() || client.collection("words").points() >= points;
         });
     }

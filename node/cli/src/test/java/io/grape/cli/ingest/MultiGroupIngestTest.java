@@ -22,6 +22,7 @@ import io.grape.node.GrapeNode;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.shards.ShardTable;
 import io.grape.store.config.IndexSettings;
@@ -192,10 +193,7 @@ class MultiGroupIngestTest {
         int shard = table.shardOf(collection.id(), 0, 3);
         int destination = table.groupOf(shard) % 3 + 1;
         client.shards().move(shard, destination);
-        io.grape.cli.demo.cluster.Await.until(
-                "the shard to migrate",
-                Duration.ofSeconds(30),
-                () -> client.shards().table().groupOf(shard) == destination);
+        Wait.until("the shard to migrate", () -> client.shards().table().groupOf(shard) == destination);
 
         // With the stale lanes, some writes now span two groups.
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 815).withLanes(staleLanes);

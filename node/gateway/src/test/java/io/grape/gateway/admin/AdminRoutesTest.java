@@ -7,14 +7,12 @@ import io.grape.gateway.Gateway;
 import io.grape.gateway.TestCluster;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.model.json.Trees;
+import io.grape.platform.testing.Wait;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,18 +82,24 @@ class AdminRoutesTest {
     void administersThreeNodesAndRespondsWithoutAQuorum(@TempDir Path directory) throws IOException {
         try (TestCluster three = TestCluster.start(directory, 3, false)) {
             cluster = three;
-            eventually(() -> get("/cluster").get("health").asString().equals("green"));
-            eventually(() -> !get("/shards")
-                    .get("groups")
-                    .findValuesAsString("leader_node_id")
-                    .contains("-1"));
+            Wait.until(
+                    "the expected response",
+                    () -> get("/cluster").get("health").asString().equals("green"));
+            Wait.until(
+                    "the expected response",
+                    () -> !get("/shards")
+                            .get("groups")
+                            .findValuesAsString("leader_node_id")
+                            .contains("-1"));
             rebalanceAfterMovingShards();
 
             String endpoint = "localhost:" + FreePorts.find(1).getFirst();
             call("PUT", "/nodes/7", "{\"endpoint\": \"" + endpoint + "\"}");
-            eventually(() -> get("/nodes").findValuesAsString("endpoint").contains(endpoint));
+            Wait.until(
+                    "the expected response",
+                    () -> get("/nodes").findValuesAsString("endpoint").contains(endpoint));
             call("DELETE", "/nodes/7?force=true", "");
-            eventually(() -> get("/nodes").size() == 3);
+            Wait.until("the expected response", () -> get("/nodes").size() == 3);
 
             three.stop(2);
             three.stop(1);
@@ -103,7 +107,9 @@ class AdminRoutesTest {
             assertThat(state.get("health").asString()).isEqualTo("red");
             assertThat(state.get("members").findValuesAsString("reachable")).containsExactly("true", "false", "false");
             assertThat(state.get("reasons").toString()).contains("is unreachable", "group 1 has no quorum");
-            eventually(() -> get("/shards").at("/shards/0/health").asString().equals("unavailable"));
+            Wait.until(
+                    "the expected response",
+                    () -> get("/shards").at("/shards/0/health").asString().equals("unavailable"));
             try (Gateway unused = Gateway.start(GatewaySettings.loopback(), three.host(0))) {
                 assertThat(three.send(unused, "", "GET", "/grape/v1/cluster", "")
                                 .body())
@@ -121,22 +127,16 @@ class AdminRoutesTest {
                     .limit(3)
                     .forEach(shard -> client.shards().move(shard, 2));
         }
-        eventually(() -> get("/shards").get("migrations").isEmpty()
-                && !get("/rebalance/plan").get("moves").isEmpty());
+        Wait.until(
+                "the expected response",
+                () -> get("/shards").get("migrations").isEmpty()
+                        && !get("/rebalance/plan").get("moves").isEmpty());
         assertThat(get("/rebalance").get("run_id").asInt()).isZero();
         assertThat(call("POST", "/rebalance", "").get("run_id").asInt()).isOne();
-        eventually(() -> !get("/rebalance").get("is_running").asBoolean());
+        Wait.until(
+                "the expected response",
+                () -> !get("/rebalance").get("is_running").asBoolean());
         assertThat(get("/rebalance").findValuesAsString("state")).containsOnly("done");
-    }
-
-    private static void eventually(BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(deadlineNs - System.nanoTime())
-                    .as("time left for the condition")
-                    .isPositive();
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-        }
     }
 
     private JsonNode get(String path) {

@@ -2,10 +2,9 @@ package io.grape.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.store.testing.Wait;
+import io.grape.platform.testing.Wait;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RegistryLeakTest {
@@ -20,7 +19,7 @@ class RegistryLeakTest {
     @Test
     void unreferencedRegistryIsGarbageCollected() {
         WeakReference<PrometheusRegistry> registry = newScrapedRegistry();
-        Wait.until("the registry is garbage collected", Duration.ofSeconds(30), () -> {
+        Wait.until("the registry is garbage collected", () -> {
             System.gc();
             return registry.get() == null;
         });

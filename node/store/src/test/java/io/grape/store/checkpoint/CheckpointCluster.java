@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.model.schema.Metric;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.Role;
 import io.grape.store.request.Requests;
 import io.grape.store.state.Collection;
@@ -25,7 +26,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class CheckpointCluster implements AutoCloseable {
     private static final long STEP_NS = 1_000_000;
-    private static final long TIMEOUT_NS = 30_000_000_000L;
 
     private final Path directory;
     private final List<Integer> members;
@@ -190,7 +190,7 @@ final class CheckpointCluster implements AutoCloseable {
 
     /** Steps the cluster until the condition holds, or fails after a timeout. */
     void runUntil(String description, BooleanSupplier condition) throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT_NS;
+        long deadline = System.nanoTime() + Wait.TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime())
                     .as("timed out waiting for %s; %s", description, this)

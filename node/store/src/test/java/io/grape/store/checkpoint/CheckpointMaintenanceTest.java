@@ -2,10 +2,9 @@ package io.grape.store.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.store.testing.Wait;
+import io.grape.platform.testing.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,10 +31,7 @@ class CheckpointMaintenanceTest {
             assertThat(StoredCheckpoints.newest(files)).isEmpty();
 
             checkpoints.scrubManifest();
-            Wait.until(
-                    "the repair",
-                    Duration.ofSeconds(30),
-                    () -> StoredCheckpoints.newest(files).isPresent());
+            Wait.until("the repair", () -> StoredCheckpoints.newest(files).isPresent());
             assertThat(manifest).hasBinaryContent(intact);
         }
     }
@@ -51,7 +47,6 @@ class CheckpointMaintenanceTest {
             });
             Wait.until(
                     "the wait",
-                    Duration.ofSeconds(30),
                     () -> deletion.getState() != Thread.State.RUNNABLE && deletion.getState() != Thread.State.BLOCKED);
             Thread.State state = deletion.getState();
             unblock.run();

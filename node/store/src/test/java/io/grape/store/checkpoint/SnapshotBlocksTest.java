@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +12,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -79,14 +78,6 @@ class SnapshotBlocksTest {
         return latch;
     }
 
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            LockSupport.parkNanos(100_000);
-        }
-    }
-
     @Test
     void blocksLoadAsynchronouslyWithReadAhead() {
         SnapshotBlockCache buffers = new SnapshotBlockCache(1);
@@ -96,9 +87,9 @@ class SnapshotBlocksTest {
         assertThat(stream.isAvailable(layout.start(0))).isFalse();
         assertThat(stream.read(layout.start(0), target, 0, 4096)).isZero();
         diskLatch.countDown();
-        await(() -> stream.isAvailable(layout.start(0)));
+        Wait.until("the snapshot worker", () -> stream.isAvailable(layout.start(0)));
         assertThat(stream.read(layout.start(0), target, 0, 4096)).isPositive();
-        await(() -> stream.isAvailable(layout.start(1)));
+        Wait.until("the snapshot worker", () -> stream.isAvailable(layout.start(1)));
         CountDownLatch secondLatch = blockWorker();
         assertThat(stream.isAvailable(layout.start(1)))
                 .as("the block was prefetched")
@@ -214,13 +205,15 @@ class SnapshotBlocksTest {
         incoming.pollCompletions(counters);
         assertThat(counters.receivedBytes()).isZero();
         diskLatch.countDown();
-        await(() -> poll(incoming, counters) && counters.rejectedBlocks() == 1 && incoming.canAccept());
+        Wait.until(
+                "the snapshot worker",
+                () -> poll(incoming, counters) && counters.rejectedBlocks() == 1 && incoming.canAccept());
         send(incoming, 1, blocks[1]);
         for (int i = 4; i < blocks.length; i++) {
-            await(() -> poll(incoming, counters) && incoming.canAccept());
+            Wait.until("the snapshot worker", () -> poll(incoming, counters) && incoming.canAccept());
             send(incoming, i, blocks[i]);
         }
-        await(() -> poll(incoming, counters) && incoming.isComplete());
+        Wait.until("the snapshot worker", () -> poll(incoming, counters) && incoming.isComplete());
         assertThat(incoming.nextOffset()).isEqualTo(layout.trailerOffset());
         incoming.sync();
         for (StoreSection store : incoming.manifest().stores()) {

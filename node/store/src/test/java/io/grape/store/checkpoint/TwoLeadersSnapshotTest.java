@@ -2,6 +2,7 @@ package io.grape.store.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.Wait;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.vectors.PointReader;
@@ -13,10 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,9 +118,9 @@ class TwoLeadersSnapshotTest {
                 CheckpointStep.Listener.NONE,
                 () -> nowNs);
         long manifestBytes = first.layout().manifestBytes();
-        await(() -> send(receiver, first) >= manifestBytes);
+        Wait.until("the snapshot worker", () -> send(receiver, first) >= manifestBytes);
 
-        await(() -> {
+        Wait.until("the snapshot worker", () -> {
             // Acknowledge pause requests on behalf of the apply thread.
             checkpointer.barrier().shouldPause();
             assertThat(checkpointer.counters().rejectedBlocks()).isLessThan(20);
@@ -136,22 +135,6 @@ class TwoLeadersSnapshotTest {
         receiver.close();
     }
 
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
-
-    private static void await(Condition condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        try {
-            while (!condition.holds()) {
-                assertThat(System.nanoTime()).isLessThan(deadline);
-                LockSupport.parkNanos(10_000);
-            }
-        } catch (IOException ex) {
-            throw new AssertionError(ex);
-        }
-    }
-
     private IncomingSnapshot incoming(Sender leader, SnapshotWorker writer) {
         return new IncomingSnapshot(
                 leader.checkpoint().manifest(),
@@ -164,7 +147,7 @@ class TwoLeadersSnapshotTest {
 
     private void transferAllBlocks(IncomingSnapshot incoming, Sender leader) {
         CheckpointCounters counters = new CheckpointCounters();
-        await(() -> {
+        Wait.until("the snapshot worker", () -> {
             incoming.pollCompletions(counters);
             transferBlock(incoming, leader);
             return incoming.isComplete();
@@ -228,8 +211,9 @@ class TwoLeadersSnapshotTest {
             IncomingSnapshot abandoned = incoming(first, slowDisk);
             abandoned.prefill(null);
             // Stall the worker until the next snapshot has prefilled its blocks or is waiting for the worker.
-            slowDisk.execute(() -> await(() -> isFilled.get() || fillingThread.getState() == Thread.State.WAITING));
-            await(() -> {
+            slowDisk.execute(() -> Wait.until(
+                    "the snapshot worker", () -> isFilled.get() || fillingThread.getState() == Thread.State.WAITING));
+            Wait.until("the snapshot worker", () -> {
                 transferBlock(abandoned, first);
                 return !abandoned.canAccept();
             });

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ class LocalClusterTest {
     void reportsFailedNodeWithLogTail() throws IOException {
         try (LocalCluster cluster = create(1, FailingProgram.class)) {
             cluster.startAll();
-            Await.until("the node to exit", TIMEOUT, () -> !cluster.isRunning(1));
+            Wait.until("the node to exit", () -> !cluster.isRunning(1));
             assertThatThrownBy(cluster::requireRunning)
                     .isInstanceOfSatisfying(
                             GrapeException.class,
@@ -123,7 +124,7 @@ class LocalClusterTest {
     }
 
     private static void awaitLogMessage(LocalCluster cluster, int nodeId, String text) {
-        Await.until("'" + text + "' from node " + nodeId, TIMEOUT, () -> {
+        Wait.until("'" + text + "' from node " + nodeId, () -> {
             try {
                 return Files.readString(cluster.log(nodeId)).contains(text);
             } catch (IOException ex) {
