@@ -18,7 +18,8 @@ USER 10001
 WORKDIR /var/lib/grape
 VOLUME /var/lib/grape
 EXPOSE 9410/udp 6333/tcp 6334/tcp
-# The node listens on every interface, so it needs GRAPE_SECURITY_KEYS_FILE or "serve --insecure".
+# REST and gRPC listen on every interface, so set GRAPE_SERVER_API_KEY to a key of your choice. The UDP port stays on
+# loopback unless the node is given an address, as in a cluster, and then it also needs TLS.
 ENV PATH=/opt/grape/bin:$PATH GRAPE_DATA_DIRECTORY=/var/lib/grape/data GRAPE_HTTP_HOST=0.0.0.0
 # The launcher sizes the heap and the threads from the container's limits.
 ENTRYPOINT ["/opt/grape/bin/grape"]

@@ -11,6 +11,7 @@ x-node: &node
     test: ["CMD", "curl", "-fsS", "--cacert", "/run/secrets/ca.pem", "https://localhost:6333/readyz"]
     interval: 10s
     start_period: 60s
+# A node refuses to open its UDP port to other containers without both TLS and API keys.
 x-security: &security
   GRAPE_TLS_CERTIFICATE: /run/secrets/node.pem
   GRAPE_TLS_KEY: /run/secrets/node.key

@@ -76,6 +76,7 @@ spec:
             - { name: GRAPE_AERON_BIND, value: "0.0.0.0:9410" }
             - { name: GRAPE_DATA_DIRECTORY, value: /var/lib/grape/data }
             - { name: GRAPE_HTTP_HOST, value: 0.0.0.0 }
+            # A node refuses to open its UDP port to other pods without both TLS and API keys.
             - { name: GRAPE_TLS_CERTIFICATE, value: /etc/grape/node.pem }
             - { name: GRAPE_TLS_KEY, value: /etc/grape/node.key }
             - { name: GRAPE_TLS_CA, value: /etc/grape/ca.pem }

@@ -10,7 +10,7 @@ node:
 
 cluster:
   # The initial members and their UDP endpoints. Use the same list on every node.
-  # Three members tolerate the failure of one.
+  # Three members tolerate the failure of one. An endpoint beyond loopback requires API keys and TLS.
   members:
     - { id: 0, endpoint: "localhost:9410" }
 
@@ -20,5 +20,5 @@ data:
 
 http:
   # Address for REST, the console, metrics (port 6333) and gRPC (port 6334).
-  # Any address other than loopback requires security.keys-file.
+  # Any address other than loopback requires the variable GRAPE_SERVER_API_KEY or security.keys-file.
   host: 127.0.0.1

@@ -117,7 +117,7 @@ public final class Channels {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the endpoint is malformed or its host cannot be
      *     resolved
      */
-    static InetSocketAddress resolve(String endpoint) {
+    public static InetSocketAddress resolve(String endpoint) {
         int port = port(endpoint);
         if (port < 0) {
             throw new GrapeException(

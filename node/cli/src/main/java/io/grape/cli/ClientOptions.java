@@ -5,6 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.IoErrors;
+import io.grape.server.security.ServerKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class ClientOptions {
             names = "--api-key-file",
             paramLabel = "FILE",
             description = "Read the API key from the first line of this file. Default: the environment variable "
-                    + API_KEY_ENV_VAR)
+                    + API_KEY_ENV_VAR + ", or else " + ServerKey.VARIABLE)
     private @Nullable Path keyFile;
 
     @Option(
@@ -72,9 +73,12 @@ final class ClientOptions {
         if (keyFile != null && key != null && key.isBlank()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the first line of " + keyFile + " is empty; it must hold a key printed by 'grape keys add'");
+                    "the first line of " + keyFile
+                            + " is empty; it must hold a key, such as one printed by 'grape keys add'");
         }
-        return key == null ? new byte[0] : key.strip().getBytes(StandardCharsets.US_ASCII);
+        return key == null
+                ? ServerKey.credentials(System.getenv())
+                : key.strip().getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Returns the arguments with which another command reaches the same cluster. */

@@ -127,8 +127,7 @@ final class ClusterCommand implements Runnable {
     }
 
     private static void awaitLeader(LocalCluster cluster) {
-        ClientConfig config = ClientConfig.builder()
-                .endpoints(cluster.endpoints())
+        ClientConfig config = cluster.clientConfig()
                 .connectTimeout(START_TIMEOUT)
                 .requestTimeout(START_TIMEOUT)
                 .build();
@@ -162,8 +161,10 @@ final class ClusterCommand implements Runnable {
             throw new GrapeException(
                     ErrorCode.TIMED_OUT, "the local cluster is not running; start it with 'grape cluster start'");
         }
-        ClientConfig config =
-                ClientConfig.builder().endpoints(cluster.endpoints()).build();
+        ClientConfig config = ClientConfig.builder()
+                .endpoints(cluster.endpoints())
+                .credentials(ClientOptions.credentials(null))
+                .build();
         try (GrapeClient client = GrapeClient.connect(config)) {
             ClusterReport report = ClusterReport.of(client);
             if (output.isJson()) {

@@ -50,9 +50,9 @@ final class ClusterJoiner {
             throw invalid(directory + " holds a node that was not started with --join; choose an empty directory"
                     + " with --data, or start that node without --join");
         }
-        if (apiKey.length > 0 && local.operation().security().keysFile() == null) {
+        if (apiKey.length > 0 && !local.operation().security().requiresKeys()) {
             throw invalid("an API key was given, but this node would accept clients without one; set security.keys-file"
-                    + " to a copy of the cluster's keys file");
+                    + " to a copy of the cluster's keys file, or GRAPE_SERVER_API_KEY to its key");
         }
         String address = host == null ? SourceAddress.selectFor(seeds) : host;
         ClientConfig.Builder connection = ClientConfig.builder()
@@ -62,6 +62,8 @@ final class ClusterJoiner {
                 .requestTimeout(TIMEOUT)
                 .credentials(apiKey);
         String bind = local.aeron().bind();
+        int firstPort = port == null ? NodeConfig.DEFAULT_PORT : port;
+        ServedNode.checkExposure(local, bind == null ? address + ":" + firstPort : bind);
         try (GrapeClient client = GrapeClient.connect(connection.build());
                 DatagramSocket reserved = bind == null
                         ? reservePort(address, port, seeds.getFirst(), client)

@@ -17,7 +17,7 @@ final class HelpExamples {
                     List.of(
                             "grape serve --data /var/lib/grape",
                             "grape serve --config node.yaml",
-                            "grape serve --join 10.0.0.1:9410")),
+                            "grape serve --config secure.yaml --join 10.0.0.1:9410")),
             Map.entry("grape demo", List.of("grape demo", "grape demo --nodes 5 --keep --no-prompt")),
             Map.entry("grape collections", List.of("grape collections --json")),
             Map.entry("grape cluster start", List.of("grape cluster start --nodes 3")),

@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,6 +33,8 @@ import picocli.CommandLine.Spec;
         })
 final class ServeCommand implements Callable<Integer> {
     static final String NAME = "serve";
+
+    private static final Set<String> WILDCARD_HOSTS = Set.of("0.0.0.0", "::", "[::]");
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -54,7 +58,8 @@ final class ServeCommand implements Callable<Integer> {
             names = "--host",
             paramLabel = "ADDRESS",
             description = "Address at which nodes and clients reach the UDP port. Default: localhost, or with --join "
-                    + "the local address that routes to the cluster")
+                    + "the local address that routes to the cluster. Beyond loopback, it needs API keys and TLS. "
+                    + "The wildcard 0.0.0.0 applies only to HTTP and gRPC, like --http-host")
     private @Nullable String host;
 
     @Option(
@@ -89,10 +94,11 @@ final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--http-host",
             paramLabel = "ADDRESS",
-            description = "Bind address for HTTP and gRPC. Default: 127.0.0.1")
+            description = "Bind address for HTTP and gRPC. Default: 127.0.0.1. Beyond loopback, it needs API keys, "
+                    + "such as one of your choice in the environment variable GRAPE_SERVER_API_KEY")
     private @Nullable String httpHost;
 
-    @Option(names = "--insecure", description = "Allow HTTP and gRPC beyond loopback without API keys")
+    @Option(names = "--insecure", description = "Allow listening beyond loopback without API keys or TLS")
     private boolean insecure;
 
     @Option(
@@ -128,6 +134,10 @@ final class ServeCommand implements Callable<Integer> {
                 .excludes("--join", "--unsafe-bootstrap-with-quorum")
                 .requires("--api-key-file", "--join")
                 .noEffectIf(
+                        hasWildcardHost() && httpHost != null && !httpHost.equals(host),
+                        "as a wildcard together with --http-host",
+                        "--host")
+                .noEffectIf(
                         System.getenv("GRAPE_DATA_DIRECTORY") != null, "while GRAPE_DATA_DIRECTORY is set", "--data")
                 .noEffectIf(
                         System.getenv("GRAPE_CLUSTER_MEMBERS") != null,
@@ -142,6 +152,13 @@ final class ServeCommand implements Callable<Integer> {
             spec.commandLine().getOut().flush();
             return ExitCode.OK;
         }
+        if (hasWildcardHost()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("--host " + host + " applies to HTTP and gRPC. The UDP port listens on "
+                            + config.bindEndpoint() + ".");
+            spec.commandLine().getErr().flush();
+        }
         exitWithParent();
         return NodeRunner.run(config, bootstrapPolicy(), spec.commandLine().getOut());
     }
@@ -155,13 +172,13 @@ final class ServeCommand implements Callable<Integer> {
             if (port != null && MemberConfig.portOf("host:" + port) < 0) {
                 throw new ParameterException(spec.commandLine(), "--port must be 1 to 65535, but is " + port);
             }
-            ClusterJoiner.join(config, seeds, host, port, ClientOptions.credentials(keyFile));
+            ClusterJoiner.join(config, seeds, advertisedHost(), port, ClientOptions.credentials(keyFile));
             config = config();
         }
         String registered = "because the node has joined at " + config.endpoint();
         OptionRules.of(spec)
                 .noEffectIf(port != null && port != MemberConfig.portOf(config.endpoint()), registered, "--port")
-                .noEffectIf(!config.endpoint().startsWith(host + ":"), registered, "--host");
+                .noEffectIf(!hasWildcardHost() && !config.endpoint().startsWith(host + ":"), registered, "--host");
         if (!printConfig) {
             WipedFounderCheck.run(config);
         }
@@ -169,11 +186,21 @@ final class ServeCommand implements Callable<Integer> {
         return config;
     }
 
+    private boolean hasWildcardHost() {
+        return host != null && WILDCARD_HOSTS.contains(host);
+    }
+
+    /** Returns the host of the UDP endpoint, or null for the default. Peers could not reach a wildcard. */
+    private @Nullable String advertisedHost() {
+        return hasWildcardHost() ? null : host;
+    }
+
     private NodeConfig config() {
         if (configFile == null) {
             return NodeConfigFile.single(
                     dataDirectory == null ? Path.of("grape-data") : dataDirectory,
-                    (host == null ? "localhost" : host) + ":" + (port == null ? NodeConfig.DEFAULT_PORT : port),
+                    Objects.requireNonNullElse(advertisedHost(), "localhost") + ":"
+                            + (port == null ? NodeConfig.DEFAULT_PORT : port),
                     overrides());
         }
         if (dataDirectory != null || (seeds.isEmpty() && (port != null || host != null))) {
@@ -195,6 +222,8 @@ final class ServeCommand implements Callable<Integer> {
         }
         if (httpHost != null) {
             variables.put("GRAPE_HTTP_HOST", ConfigPrinter.formatValue(httpHost));
+        } else if (hasWildcardHost()) {
+            variables.put("GRAPE_HTTP_HOST", ConfigPrinter.formatValue("[::]".equals(host) ? "::" : host));
         }
         if (threading != null) {
             variables.put("GRAPE_THREADING", ConfigPrinter.formatValue(threading));
@@ -203,7 +232,7 @@ final class ServeCommand implements Callable<Integer> {
             variables.put("GRAPE_NODE_ZONE", ConfigPrinter.formatValue(zone));
         }
         if (insecure) {
-            variables.put("GRAPE_HTTP_INSECURE", "true");
+            variables.put("GRAPE_SECURITY_INSECURE", "true");
         }
         return variables;
     }

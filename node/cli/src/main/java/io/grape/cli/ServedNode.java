@@ -7,13 +7,14 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.Gateway;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
+import io.grape.node.ExposureCheck;
 import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
 import io.grape.node.config.HttpSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.security.AuditLog;
-import io.grape.server.security.KeyAuthenticator;
+import io.grape.server.security.Authenticator;
 import io.grape.server.status.StatusPages;
 import io.grape.shards.health.ShardView;
 import io.grape.transport.tls.TlsContext;
@@ -22,7 +23,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +37,13 @@ public final class ServedNode implements Host, AutoCloseable {
     private static final int GRPC_PORT = 6334;
 
     private final int nodeId;
-    private final @Nullable KeyAuthenticator keys;
+    private final Authenticator keys;
     private final AuditLog audit = AuditLog.create(System::nanoTime);
     private volatile StatusPages pages;
     private volatile @Nullable GrapeNode node;
     private volatile CompletableFuture<Optional<Gateway>> gateway = CompletableFuture.completedFuture(Optional.empty());
 
-    private ServedNode(int nodeId, @Nullable KeyAuthenticator keys) {
+    private ServedNode(int nodeId, Authenticator keys) {
         this.nodeId = nodeId;
         this.keys = keys;
         this.pages = StatusPages.starting(nodeId);
@@ -55,12 +55,12 @@ public final class ServedNode implements Host, AutoCloseable {
 
     /** Starts the node. The gateway starts beside it, so that probes answer during recovery and Raft does not wait. */
     public static ServedNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
-        Path keysFile = config.operation().security().keysFile();
-        ServedNode served = new ServedNode(config.nodeId(), keysFile == null ? null : KeyAuthenticator.open(keysFile));
+        checkExposure(config, config.bindEndpoint());
+        ServedNode served =
+                new ServedNode(config.nodeId(), config.operation().security().openAuthenticator(AuditLog.disabled()));
         try {
             if (config.operation().http().enabled()) {
                 GatewaySettings settings = settings(config);
-                Gateway.checkExposure(settings, served);
                 served.gateway = CompletableFuture.supplyAsync(
                         () -> Optional.of(Gateway.start(settings, served)),
                         task -> Thread.ofPlatform().name("grape-gateway-start").start(task));
@@ -72,6 +72,15 @@ public final class ServedNode implements Host, AutoCloseable {
         } catch (RuntimeException | Error ex) {
             served.close();
             throw ex;
+        }
+    }
+
+    /** Throws if any port would be exposed by accident. Warnings are left to the node's launch. */
+    static void checkExposure(NodeConfig config, String bindEndpoint) {
+        ExposureCheck.run(config, bindEndpoint);
+        if (config.operation().http().enabled()) {
+            Gateway.checkExposure(
+                    settings(config), config.operation().security().requiresKeys());
         }
     }
 
@@ -95,7 +104,7 @@ public final class ServedNode implements Host, AutoCloseable {
                 httpPort,
                 grpcPort,
                 tls,
-                http.insecure(),
+                http.insecure() || config.operation().security().insecure(),
                 http.allowedHosts(),
                 GatewaySettings.Limits.defaults());
     }
@@ -140,7 +149,7 @@ public final class ServedNode implements Host, AutoCloseable {
 
     @Override
     public @Nullable Principal authenticate(String key) {
-        return keys == null ? Principal.ANONYMOUS : keys.authenticate(key.getBytes(StandardCharsets.US_ASCII));
+        return keys.authenticate(key.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

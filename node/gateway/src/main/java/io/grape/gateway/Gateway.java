@@ -34,7 +34,7 @@ public final class Gateway implements AutoCloseable {
      * @throws GrapeException with {@code PORT_IN_USE} or {@code INVALID_CONFIGURATION}
      */
     public static Gateway start(GatewaySettings settings, Host host) {
-        checkExposure(settings, host);
+        checkExposure(settings, host.authenticate("") == null);
         Gateway gateway = new Gateway(settings);
         try {
             gateway.open(new Backend(host, settings.limits()));
@@ -69,17 +69,18 @@ public final class Gateway implements AutoCloseable {
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if they do, or if the host name is unknown
      */
-    public static void checkExposure(GatewaySettings settings, Host host) {
+    public static void checkExposure(GatewaySettings settings, boolean requiresKeys) {
         InetSocketAddress address = new InetSocketAddress(settings.host(), 0);
         if (address.isUnresolved()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "http.host: cannot resolve '" + settings.host() + "'");
         }
-        if (!address.getAddress().isLoopbackAddress() && !settings.insecure() && host.authenticate("") != null) {
+        if (!address.getAddress().isLoopbackAddress() && !settings.insecure() && !requiresKeys) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "http.host: anyone who can reach " + settings.host()
-                            + " could read and change all data; set security.keys-file, or pass --insecure (http.insecure)");
+                            + " could read and change all data; set GRAPE_SERVER_API_KEY to a key of your choice,"
+                            + " set security.keys-file, or pass --insecure (security.insecure)");
         }
     }
 

@@ -222,7 +222,7 @@ class HttpSecurityTest {
     void exposureWithoutKeysMustBeExplicit() {
         assertThatThrownBy(() -> Gateway.start(at("0.0.0.0", 0, false), cluster.host(0)))
                 .hasMessageContaining("--insecure");
-        Gateway.checkExposure(at("0.0.0.0", 0, true), cluster.host(0));
+        Gateway.checkExposure(at("0.0.0.0", 0, true), false);
     }
 
     @Test

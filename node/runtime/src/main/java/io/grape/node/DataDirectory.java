@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * node.lock       locked while a process uses the directory, together with node.lock.guard
- * node.identity   one key=value per line: format, node, disk, incarnation, shards, groups, rejoined, crc;
+ * node.identity   one key=value per line: format, secure, node, disk, incarnation, shards, groups, rejoined, crc;
  *                 node.identity.copy is read if it is corrupt
  * cluster.yaml    on a node that joined, the configuration that it received
  * journal/        the Raft logs of all groups, in one journal per pipeline
@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * collections/    each group's stores, rolled back to the checkpoint at startup
  * damaged-N/      the journals and identity that were set aside at start N; damaged.tmp/ until that is complete
  * </pre>
+ *
+ * <p>The key {@code secure} is absent if release 0.2.0 created the directory; see {@link ExposureCheck}. That release
+ * ignores the key.
  *
  * <p>Members of a restored cluster also have a {@link io.grape.store.checkpoint.ClusterIdentity} file.
  *
@@ -66,9 +69,15 @@ public final class DataDirectory implements AutoCloseable {
      * @param clusterParams the cluster's bootstrap parameters
      * @param hasRejoined whether the storage id has ever been replaced
      * @param isNew whether the storage id was generated at this start
+     * @param predatesExposureCheck whether release 0.2.0 created the directory
      */
     private record Identity(
-            long storageId, long incarnation, ClusterParams clusterParams, boolean hasRejoined, boolean isNew) {}
+            long storageId,
+            long incarnation,
+            ClusterParams clusterParams,
+            boolean hasRejoined,
+            boolean isNew,
+            boolean predatesExposureCheck) {}
 
     /**
      * The parameters that are fixed at cluster bootstrap and stored with the data.
@@ -164,6 +173,16 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Returns whether release 0.2.0 created the directory, without locking it. */
+    static boolean predatesExposureCheck(Path path) {
+        Path file = path.resolve(IDENTITY_FILE);
+        try {
+            return Files.exists(file) && !readIdentity(file).containsKey("secure");
+        } catch (IOException ex) {
+            throw cannotOpen(path, ex);
+        }
+    }
+
     private static FaultException cannotOpen(Path path, IOException cause) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
@@ -187,6 +206,7 @@ public final class DataDirectory implements AutoCloseable {
         long incarnation = 1;
         long storageId = 0;
         boolean hasRejoined = isRejoining;
+        boolean predatesExposureCheck = false;
         if (Files.exists(file)) {
             Map<String, String> identity = readIdentity(file);
             long format = parseLong(file, identity, "format");
@@ -214,6 +234,7 @@ public final class DataDirectory implements AutoCloseable {
             incarnation = parseLong(file, identity, "incarnation") + 1;
             storageId = parseLong(file, identity, "disk");
             hasRejoined = identity.containsKey("rejoined");
+            predatesExposureCheck = !identity.containsKey("secure");
             ClusterParams stored = new ClusterParams(
                     (int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"));
             if (!stored.equals(clusterParams)) {
@@ -231,15 +252,19 @@ public final class DataDirectory implements AutoCloseable {
                 incarnation,
                 clusterParams,
                 hasRejoined,
-                storageId == 0);
+                storageId == 0,
+                predatesExposureCheck);
     }
 
     /** Writes both files before the identity is used, so either of them covers every incarnation that peers have seen. */
     private static void write(Path path, int nodeId, Identity identity) throws IOException {
-        String text = "format=" + FORMAT + "\nnode=" + nodeId + "\ndisk=" + identity.storageId() + "\nincarnation="
-                + identity.incarnation() + "\nshards="
-                + identity.clusterParams().shards() + "\ngroups="
-                + identity.clusterParams().groups() + (identity.hasRejoined() ? "\nrejoined=1\n" : "\n");
+        // This key precedes the required ones, so that a truncated file cannot pass for one of 0.2.0.
+        String secure = identity.predatesExposureCheck() ? "" : "\nsecure=1";
+        String text =
+                "format=" + FORMAT + secure + "\nnode=" + nodeId + "\ndisk=" + identity.storageId() + "\nincarnation="
+                        + identity.incarnation() + "\nshards="
+                        + identity.clusterParams().shards() + "\ngroups="
+                        + identity.clusterParams().groups() + (identity.hasRejoined() ? "\nrejoined=1\n" : "\n");
         for (String name : List.of(IDENTITY_FILE, IDENTITY_COPY)) {
             DurableFile.replace(path, name, StandardCharsets.UTF_8.encode(withChecksum(text)));
         }
@@ -267,7 +292,8 @@ public final class DataDirectory implements AutoCloseable {
             Files.move(path.resolve(JOURNAL), pending.resolve(JOURNAL));
             DurableFile.syncDirectory(pending);
         }
-        var identity = new Identity(generateStorageId(), old.incarnation(), old.clusterParams(), true, true);
+        var identity = new Identity(
+                generateStorageId(), old.incarnation(), old.clusterParams(), true, true, old.predatesExposureCheck());
         write(path, nodeId, identity);
         Path damaged = Files.move(pending, path.resolve("damaged-" + identity.incarnation()));
         DurableFile.syncDirectory(path);

@@ -71,6 +71,7 @@ public final class GrapeNode implements AutoCloseable {
      */
     public static GrapeNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
         NodeThreads.validateAffinity(config.aeron());
+        ExposureCheck.run(config, config.bindEndpoint()).ifPresent(risk -> LOG.warn("Node is insecure: {}", risk));
         try {
             return start(config, bootstrapPolicy, environment);
         } catch (FaultException ex) {

@@ -42,7 +42,6 @@ import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.metrics.ReplyRecorder;
 import io.grape.server.security.AuditLog;
 import io.grape.server.security.Authenticator;
-import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
@@ -503,10 +502,7 @@ final class NodeBuilder {
 
     private SessionPolicy sessionPolicy() {
         SecuritySettings security = config.operation().security();
-        Path keysFile = security.keysFile();
-        Authenticator authenticator = keysFile == null
-                ? Authenticator.NONE
-                : register(KeyAuthenticator.open(keysFile, AuditLog.create(clock)));
+        Authenticator authenticator = register(security.openAuthenticator(AuditLog.create(clock)));
         return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond());
     }
 

@@ -23,6 +23,8 @@ public final class WipedFounderCheck {
         if (config.members().size() > 1 || DataDirectory.isInitialized(config.dataDirectory())) {
             return;
         }
+        // The probe listens on the port and may initialize the directory. The launch logs any warning.
+        ExposureCheck.run(config, config.bindEndpoint());
         PeerProbe.listen(config.bindEndpoint(), LISTEN_TIME).ifPresent(peer -> {
             LOG.warn(
                     "Data directory is empty, but a cluster expects a member at this address, so the node rejoins it."

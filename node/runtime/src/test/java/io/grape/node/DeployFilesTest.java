@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.config.ConfigKey;
 import io.grape.node.config.ConfigKeys;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
 import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import io.grape.server.metrics.MetricsPageTest;
+import io.grape.server.security.ServerKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +60,10 @@ class DeployFilesTest {
 
     @Test
     void environmentVariablesAndProbePathsExist() throws IOException {
-        Set<String> variables =
-                ConfigKeys.ALL.stream().map(ConfigKey::environmentVariable).collect(Collectors.toSet());
+        Set<String> variables = ConfigKeys.ALL.stream()
+                .map(ConfigKey::environmentVariable)
+                .collect(Collectors.toCollection(HashSet::new));
+        variables.add(ServerKey.VARIABLE);
         for (Path file : files(".yaml", "Dockerfile")) {
             assertThat(variables)
                     .as(file.toString())
@@ -73,6 +79,21 @@ class DeployFilesTest {
         assertThat(dockerfile).contains("COPY node/cli/target/grape-*.tar.gz", "ENTRYPOINT [\"/opt/grape/bin/grape\"]");
         assertThat(DEPLOY.resolveSibling(".dockerignore")).content().contains("!node/cli/target/grape-*.tar.gz");
         assertThat(DEPLOY.resolve("kubernetes/grape.yaml")).content().contains("/opt/grape/bin/grape serve");
+    }
+
+    @Test
+    void imageWithOnlyAServerKeyExposesHttpButNotAeron() throws IOException {
+        String dockerfile = Files.readString(DEPLOY.resolve("Dockerfile"));
+        assertThat(dockerfile).contains("CMD [\"serve\"]");
+        Map<String, String> environment = new HashMap<>(Map.of(ServerKey.VARIABLE, "x"));
+        for (String assignment : find("GRAPE_[A-Z_]+=\\S+", dockerfile)) {
+            String[] parts = assignment.split("=", 2);
+            environment.put(parts[0], parts[1]);
+        }
+        NodeConfig config = NodeConfigFile.single(Path.of("data"), NodeConfig.DEFAULT_PORT, environment);
+        assertThat(config.operation().http().host()).isEqualTo("0.0.0.0");
+        assertThat(config.operation().security().requiresKeys()).isTrue();
+        assertThat(ExposureCheck.run(config, config.bindEndpoint())).isEmpty();
     }
 
     private static List<Path> files(String... suffixes) throws IOException {

@@ -67,7 +67,7 @@ final class ChaosNode {
         Map<String, String> variables = new HashMap<>(System.getenv());
         String host = System.getProperty(HTTP_HOST_PROPERTY);
         if (host != null) {
-            variables.putAll(Map.of("GRAPE_HTTP_HOST", host, "GRAPE_HTTP_INSECURE", "true"));
+            variables.put("GRAPE_HTTP_HOST", host);
         }
         return variables;
     }

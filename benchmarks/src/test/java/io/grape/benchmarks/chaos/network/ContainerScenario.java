@@ -94,6 +94,7 @@ class ContainerScenario {
         String yaml = """
                 cluster: {members: [{id: 0, endpoint: "%s"}]}
                 aeron: {bind: "0.0.0.0:9410"}
+                security: {insecure: true}
                 tls: {certificate: node.pem, key: node.key, ca: ca.pem}
                 """.formatted(PUBLISHED);
         try (EmbeddedGrape node = EmbeddedGrape.start(NodeConfigFile.parse(yaml, directory))) {

@@ -52,7 +52,7 @@ final class BrowserPolicy {
             throw new ApiException(
                     403,
                     "Forbidden: a node without API keys does not answer to the name " + Checks.quote(host)
-                            + "; add it to http.allowed-hosts, or set security.keys-file");
+                            + "; add it to http.allowed-hosts, or set GRAPE_SERVER_API_KEY or security.keys-file");
         }
     }
 }

@@ -415,7 +415,7 @@ public final class ConfigKeys {
                     "http",
                     "insecure",
                     "true or false",
-                    "Listen beyond loopback even though security.keys-file is not set",
+                    "Like security.insecure, but only for REST and gRPC",
                     config -> config.operation().http().insecure()),
             new ConfigKey(
                     "http",
@@ -427,7 +427,8 @@ public final class ConfigKeys {
                     "security",
                     "keys-file",
                     FILE,
-                    "File of hashed API keys, managed with grape keys; if unset, all clients have full access",
+                    "File of hashed API keys, managed with grape keys; without it or GRAPE_SERVER_API_KEY, "
+                            + "all clients have full access",
                     config -> text(config.operation().security().keysFile())),
             new ConfigKey(
                     "security",
@@ -435,6 +436,12 @@ public final class ConfigKeys {
                     INTEGER,
                     "Maximum authentication failures per second that receive a response; the rest are dropped",
                     config -> config.operation().security().failuresPerSecond()),
+            new ConfigKey(
+                    "security",
+                    "insecure",
+                    "true or false",
+                    "Let every port listen beyond loopback without API keys or TLS; set by --insecure",
+                    config -> config.operation().security().insecure()),
             new ConfigKey(
                     "tls",
                     "certificate",

@@ -6,6 +6,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.IoErrors;
 import io.grape.raft.journal.SyncPolicy;
+import io.grape.server.security.ServerKey;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.config.NodeLimits;
 import io.grape.transport.driver.IdleMode;
@@ -44,10 +45,13 @@ public final class NodeConfigFile {
 
     private final Map<String, Map<String, @Nullable Object>> root;
     private final Path baseDirectory;
+    private final @Nullable ServerKey serverKey;
 
-    private NodeConfigFile(Map<String, Map<String, @Nullable Object>> root, Path baseDirectory) {
+    private NodeConfigFile(
+            Map<String, Map<String, @Nullable Object>> root, Path baseDirectory, @Nullable ServerKey serverKey) {
         this.root = root;
         this.baseDirectory = baseDirectory;
+        this.serverKey = serverKey;
     }
 
     /**
@@ -99,7 +103,7 @@ public final class NodeConfigFile {
         sections.put("data", new HashMap<>(Map.of("directory", dataDirectory.toString())));
 
         applyEnvironment(sections, environment);
-        return new NodeConfigFile(sections, Path.of("")).build(endpoint);
+        return new NodeConfigFile(sections, Path.of(""), ServerKey.from(environment)).build(endpoint);
     }
 
     /** Like {@link #single(Path, String, Map)}, on loopback. */
@@ -119,7 +123,8 @@ public final class NodeConfigFile {
      * @param environment variables; those that start with {@code GRAPE_} and a section name must match a key
      */
     public static NodeConfig parse(String yaml, Path baseDirectory, Map<String, String> environment) {
-        return new NodeConfigFile(sections(yaml, environment), baseDirectory).build(DEFAULT_ENDPOINT);
+        return new NodeConfigFile(sections(yaml, environment), baseDirectory, ServerKey.from(environment))
+                .build(DEFAULT_ENDPOINT);
     }
 
     private static Map<String, Map<String, @Nullable Object>> sections(String yaml, Map<String, String> environment) {
@@ -205,8 +210,8 @@ public final class NodeConfigFile {
         requireEffect(
                 config,
                 "security.failures-per-s",
-                operation.security().keysFile() != null,
-                "security.keys-file is not set");
+                operation.security().requiresKeys(),
+                "neither security.keys-file nor " + ServerKey.VARIABLE + " is set");
         return config;
     }
 
@@ -215,7 +220,7 @@ public final class NodeConfigFile {
         if (hasEffect) {
             return;
         }
-        NodeConfig defaults = new NodeConfigFile(Map.of(), baseDirectory).read(DEFAULT_ENDPOINT);
+        NodeConfig defaults = new NodeConfigFile(Map.of(), baseDirectory, null).read(DEFAULT_ENDPOINT);
         for (ConfigKey key : ConfigKeys.ALL) {
             if (key.fullName().startsWith(keyPrefix)
                     && !key.name().equals("enabled")
@@ -355,8 +360,10 @@ public final class NodeConfigFile {
     private SecuritySettings security() {
         return new SecuritySettings(
                 file("security", "keys-file"),
+                serverKey,
                 integer("security", "failures-per-s", SecuritySettings.none().failuresPerSecond()),
-                tls());
+                tls(),
+                flag("security", "insecure", false));
     }
 
     private @Nullable TlsFiles tls() {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Authenticates clients by their credentials. Called on the ingress thread, so it must not block. The set of valid
  * credentials may be updated by other threads.
  */
-public interface Authenticator {
+public interface Authenticator extends AutoCloseable {
     /** Maximum length of credentials in bytes; longer ones are rejected. */
     int MAX_CREDENTIALS_LENGTH = 1024;
 
@@ -38,4 +38,8 @@ public interface Authenticator {
 
     /** Returns a counter that changes whenever the results of {@link #isValid} may have changed. */
     long generation();
+
+    /** Stops updating the credentials. */
+    @Override
+    default void close() {}
 }

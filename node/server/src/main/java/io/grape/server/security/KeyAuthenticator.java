@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>A background thread checks the file once per second and reloads it if it was modified. The session manager then
  * closes the sessions of revoked keys. If a reload fails, the previous keys remain in effect. Thread-safe.
  */
-public final class KeyAuthenticator implements Authenticator, AutoCloseable {
+public final class KeyAuthenticator implements Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(KeyAuthenticator.class);
     private static final long POLL_INTERVAL_MS = 1_000;
 

@@ -3,6 +3,7 @@ package io.grape.cli.demo.cluster;
 import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.server.security.ServerKey;
 import io.grape.transport.FreePorts;
 import io.grape.transport.tls.DevelopmentCa;
 import java.io.IOException;
@@ -63,7 +64,10 @@ public final class LocalCluster implements AutoCloseable {
         return create(spec, Hosts.LOOPBACK, detachable);
     }
 
-    /** Like {@link #create(ClusterSpec, boolean)}, but places the nodes on the given hosts. */
+    /**
+     * Like {@link #create(ClusterSpec, boolean)}, but places the nodes on the given hosts.
+     * Their network must be private, because the nodes run with {@code security.insecure}.
+     */
     public static LocalCluster create(ClusterSpec spec, Hosts hosts, boolean detachable) throws IOException {
         LocalCluster cluster = new LocalCluster(spec, hosts, FreePorts.find(spec.nodes()), detachable);
         for (int nodeId = 1; nodeId <= spec.nodes(); nodeId++) {
@@ -129,7 +133,9 @@ public final class LocalCluster implements AutoCloseable {
         String members = IntStream.rangeClosed(1, spec.nodes())
                 .mapToObj(id -> "    - { id: " + id + ", endpoint: \"" + endpoint(id) + "\" }\n")
                 .collect(Collectors.joining());
-        return """
+        String security = hosts.equals(Hosts.LOOPBACK) ? "" : "security: { insecure: true }\n";
+        return security
+                + """
                 node:
                   id: %d
                 %s
@@ -140,7 +146,11 @@ public final class LocalCluster implements AutoCloseable {
                 sync:
                   policy: %s
                 """.formatted(
-                nodeId, httpSection(nodeId), members, dataDirectory.toString().replace("'", "''"), spec.syncPolicy());
+                                nodeId,
+                                httpSection(nodeId),
+                                members,
+                                dataDirectory.toString().replace("'", "''"),
+                                spec.syncPolicy());
     }
 
     /** Makes the nodes use TLS on their Aeron connections, including nodes added later. Call before any node starts. */
@@ -161,7 +171,11 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns the settings with which a client reaches the current nodes. */
     public ClientConfig.Builder clientConfig() {
-        return ClientConfig.builder().endpoints(endpoints()).tlsCa(tlsCa);
+        // The nodes inherit the environment, and with it any server key.
+        return ClientConfig.builder()
+                .endpoints(endpoints())
+                .tlsCa(tlsCa)
+                .credentials(ServerKey.credentials(System.getenv()));
     }
 
     /** Permanently stops a node that was removed from the cluster and excludes it from {@link #nodeIds}. */
