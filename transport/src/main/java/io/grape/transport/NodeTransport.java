@@ -333,8 +333,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private FaultException driverLost() {
         String cause = config.driver().external()
                 ? "The external driver stopped or timed out. Check the driver, then restart the node."
-                : "The process was paused for more than ten minutes, "
-                        + "or the driver failed (see earlier log entries). Restart the node.";
+                : "The driver failed (see earlier log entries). Restart the node.";
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.gateway.core.GatewaySettings;
+import io.grape.model.schema.Metric;
+import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.raft.core.BootstrapPolicy;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +83,26 @@ class ServedNodeTest {
                         .as(thread.getName())
                         .isTrue();
             }
+        }
+    }
+
+    @Test
+    void gatewayAndEmbeddedClientWorkAfterTheNodesClockJumps() throws IOException {
+        AtomicLong suspendedNs = new AtomicLong();
+        NodeEnvironment real = NodeEnvironment.DEFAULT;
+        var environment =
+                new NodeEnvironment(real.linkFaults(), real.files(), () -> System.nanoTime() + suspendedNs.get());
+        NodeConfig config = NodeConfigFile.single(directory, TestPorts.free(), Map.of());
+        try (ServedNode served = ServedNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment);
+                GrapeClient client = GrapeClient.connect(served.clientConfig().build())) {
+            URI collections = URI.create(served.awaitGateway().orElseThrow().httpUrl() + "/collections");
+            client.createCollection("before", 2, Metric.DOT);
+            assertThat(contentOf(collections.toURL())).contains("before");
+
+            suspendedNs.set(Duration.ofHours(8).toNanos());
+
+            client.createCollection("after", 2, Metric.DOT);
+            assertThat(contentOf(collections.toURL())).contains("before", "after");
         }
     }
 }

@@ -25,6 +25,10 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,9 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Owns an Aeron client and, unless the driver is external, the embedded media driver it connects to.
  *
- * <p>An embedded driver shares the lifetime of the process, so its liveness timeouts are raised to ten minutes to
- * survive process pauses and wall-clock jumps. As a result, the resources of a killed IPC client are also retained
- * for that long.
+ * <p>An embedded driver shares the lifetime of the process, so clients in that process never time it out. It detects
+ * dead clients with a {@link ClientLivenessMonitor}. Both therefore survive suspensions and wall-clock jumps.
  *
  * <p>Methods other than {@link #doWork} may be called from any thread.
  */
@@ -56,9 +59,6 @@ public final class DriverHandle implements AutoCloseable {
 
     private static final int MAX_BURST_BYTES = 256 * 1024;
 
-    private static final long EMBEDDED_LIVENESS_NS = TimeUnit.MINUTES.toNanos(10);
-    private static final long EMBEDDED_TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS);
-    private static final long EMBEDDED_UNBLOCK_NS = TimeUnit.MINUTES.toNanos(15);
     private static final long EXTERNAL_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(5);
 
     /** Directories of this process's drivers. A pause stops them together with their clients in this process. */
@@ -84,13 +84,22 @@ public final class DriverHandle implements AutoCloseable {
 
     /** The extensions of the driver and its client. Refusal handlers are keyed by the publication's registration id. */
     private record Hooks(
-            PortUnreachableTracker portTracker, SharedPorts ports, Map<Long, Consumer<Refusal>> refusalHandlers) {
-        Hooks(boolean isEmbedded) {
+            PortUnreachableTracker portTracker,
+            SharedPorts ports,
+            Map<Long, Consumer<Refusal>> refusalHandlers,
+            Clocks clocks) {
+        Hooks(boolean isEmbedded, Clocks clocks) {
             this(
                     new PortUnreachableTracker(),
                     new SharedPorts(new StreamAdmission(isEmbedded)),
-                    new ConcurrentHashMap<>());
+                    new ConcurrentHashMap<>(),
+                    clocks);
         }
+    }
+
+    /** The clocks of the driver and its client. */
+    record Clocks(NanoClock monotonic, EpochClock wall) {
+        static final Clocks SYSTEM = new Clocks(SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
     }
 
     /** The idle strategies of the driver's threads. */
@@ -144,7 +153,7 @@ public final class DriverHandle implements AutoCloseable {
             }
             removeStaleDirectories(user);
         }
-        return open(config, DriverDirectory.nodeName(user, nodeId, endpoint, processId()));
+        return open(config, DriverDirectory.nodeName(user, nodeId, endpoint, processId()), Clocks.SYSTEM);
     }
 
     /**
@@ -157,7 +166,7 @@ public final class DriverHandle implements AutoCloseable {
         if (!config.external()) {
             removeStaleDirectories(user);
         }
-        return open(config, DriverDirectory.clientName(user, instanceId, processId()));
+        return open(config, DriverDirectory.clientName(user, instanceId, processId()), Clocks.SYSTEM);
     }
 
     private static String user() {
@@ -177,14 +186,16 @@ public final class DriverHandle implements AutoCloseable {
         }
     }
 
-    private static DriverHandle open(DriverConfig config, String name) {
+    static DriverHandle open(DriverConfig config, String name, Clocks clocks) {
         if (config.external()) {
             Path directory = requireDirectory(config);
             if (!Files.isDirectory(directory)) {
                 throw driverUnavailable(directory, "directory does not exist", null);
             }
-            Hooks hooks = new Hooks(false);
-            long timeoutMs = EMBEDDED_DIRECTORIES.contains(directory) ? EMBEDDED_TIMEOUT_MS : EXTERNAL_TIMEOUT_MS;
+            Hooks hooks = new Hooks(false, clocks);
+            long timeoutMs = EMBEDDED_DIRECTORIES.contains(directory)
+                    ? ClientLivenessMonitor.NO_TIMEOUT_MS
+                    : EXTERNAL_TIMEOUT_MS;
             // No thread uses these idle strategies with an external driver, so waking them is a no-op.
             return new DriverHandle(
                     null,
@@ -199,24 +210,24 @@ public final class DriverHandle implements AutoCloseable {
         } else {
             DriverDirectory.checkSafeToDelete(directory);
         }
-        return openEmbedded(config, directory);
+        return openEmbedded(config, directory, clocks);
     }
 
-    private static DriverHandle openEmbedded(DriverConfig config, Path directory) {
+    private static DriverHandle openEmbedded(DriverConfig config, Path directory, Clocks clocks) {
         // Dedicated sender and receiver threads use their own idle strategies instead of a selector.
         DriverSelector selector =
                 config.threadingMode() == DriverThreadingMode.DEDICATED ? null : DriverSelector.open();
         MediaDriver driver = null;
         try {
             IdleStrategies idleStrategies = IdleStrategies.of(config, selector);
-            Hooks hooks = new Hooks(true);
+            Hooks hooks = new Hooks(true, clocks);
             driver = launch(config, directory, idleStrategies, hooks);
             AgentInvoker invoker = driver.sharedAgentInvoker();
             AgentInvoker clientInvoker =
                     invoker == null ? null : idleStrategies.resolver().wrapInvoker(invoker, errorHandler());
             return new DriverHandle(
                     driver,
-                    connect(directory, EMBEDDED_TIMEOUT_MS, clientInvoker, hooks),
+                    connect(directory, ClientLivenessMonitor.NO_TIMEOUT_MS, clientInvoker, hooks),
                     directory,
                     idleStrategies,
                     hooks);
@@ -254,10 +265,9 @@ public final class DriverHandle implements AutoCloseable {
                 .asyncExecutorIdleStrategy(idleStrategies.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
                 .receiverIdleStrategy(config.idleMode().newStrategy())
-                .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS))
-                .clientLivenessTimeoutNs(EMBEDDED_LIVENESS_NS)
-                .publicationUnblockTimeoutNs(EMBEDDED_UNBLOCK_NS)
                 .errorHandler(errorHandler());
+        context.nanoClock(hooks.clocks().monotonic()).epochClock(hooks.clocks().wall());
+        ClientLivenessMonitor.install(context);
         PacedRetransmitFlowControl.install(context);
         if (selector == null) {
             hooks.portTracker().install(context);
@@ -305,7 +315,9 @@ public final class DriverHandle implements AutoCloseable {
     private static Aeron connect(Path directory, long driverTimeoutMs, @Nullable AgentInvoker driver, Hooks hooks) {
         Aeron.Context context =
                 new Aeron.Context().aeronDirectoryName(directory.toString()).errorHandler(errorHandler());
-        context.driverTimeoutMs(driverTimeoutMs);
+        context.driverTimeoutMs(driverTimeoutMs)
+                .nanoClock(hooks.clocks().monotonic())
+                .epochClock(hooks.clocks().wall());
         context.publicationErrorFrameHandler(frame -> {
             Consumer<Refusal> handler = hooks.refusalHandlers().remove(frame.registrationId());
             if (handler != null) {

@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Apart from clock drift, replicated time never runs ahead of real time: a leader measures only from when it
  * observes its own leadership, time in uncommitted proposals is lost, and a deposed leader cannot commit once its
  * successor is measuring. A write is timestamped with the preceding tick. A client can therefore expire up to one
- * tick early, or somewhat late after leader changes.
+ * tick early, or somewhat late after leader changes and pauses.
  *
  * <p>The clocks of all groups on a node tick together, so that their entries share frames and syncs.
  *
@@ -27,6 +27,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class ReplicatedClock implements PeriodicTask {
     /** Sets the clock's resolution: a client expires at most one tick early. */
     private static final int TICKS_PER_EXPIRY = 16;
+
+    /** Keeps a suspension of the leader from expiring its clients, which could not reach it meanwhile. */
+    private static final int MAX_INTERVALS_PER_TICK = 4;
 
     /** Used instead of a term while this node is not the leader. */
     static final long NOT_LEADER = -1;
@@ -83,8 +86,9 @@ final class ReplicatedClock implements PeriodicTask {
         if (term == NOT_LEADER || nowNs - nextTickNs < 0) {
             return 0;
         }
+        long elapsedNs = Math.min(nowNs - intervalStartNs, MAX_INTERVALS_PER_TICK * intervalNs);
         advance.wrapAndApplyHeader(buffer, 0, header)
-                .elapsedMs(TimeUnit.NANOSECONDS.toMillis(nowNs - intervalStartNs))
+                .elapsedMs(TimeUnit.NANOSECONDS.toMillis(elapsedNs))
                 .expiryMs(expiryMs);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + advance.encodedLength();
         if (proposals.offer(buffer, length)) {

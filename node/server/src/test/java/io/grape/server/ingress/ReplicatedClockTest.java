@@ -104,4 +104,13 @@ class ReplicatedClockTest {
                 .singleElement()
                 .satisfies(elapsed -> assertThat(elapsed).isBetween(1_490L, 1_510L));
     }
+
+    @Test
+    void suspensionDoesNotExpireClients() {
+        term = 3;
+        runFor(10);
+        nowMs += TimeUnit.HOURS.toMillis(8);
+        runFor(10);
+        assertThat(proposed).containsExactly(4 * TICK_MS);
+    }
 }
