@@ -99,6 +99,9 @@
         <!-- The JVM flags are defined once, in an argument file shared with the launcher. -->
         <grape.jvm.flags>"@${grape.root}/bin/jvm-flags"</grape.jvm.flags>
         <grape.test.flags>-Xmx1g -XX:+UseSerialGC -XX:MaxDirectMemorySize=4g ${grape.jvm.flags} -Dagrona.disable.bounds.checks=false</grape.test.flags>
+        <!-- A test JVM exits before C2 repays its cost. Tests of SIMD code and the slow profile clear this. -->
+        <grape.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</grape.test.jit>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <!-- JaCoCo sets this before Surefire reads it. -->
         <jacoco.agent></jacoco.agent>
     </properties>
@@ -320,14 +323,17 @@
                     <version>3.6.1</version>
                     <configuration>
                         <!-- Nodes size their threads and groups from the processor count, so it is the same on every machine. -->
-                        <argLine>@{jacoco.agent} ${grape.test.flags} -XX:ActiveProcessorCount=2</argLine>
+                        <argLine>@{jacoco.agent} ${grape.test.flags} ${grape.test.jit} -XX:ActiveProcessorCount=2</argLine>
                         <includes>
                             <include>**/*Test.java</include>
                             <include>**/*Property.java</include>
                             <include>**/*Scenario.java</include>
                         </includes>
                         <trimStackTrace>false</trimStackTrace>
-                        <consoleOutputReporter><disable>false</disable></consoleOutputReporter>
+                        <systemPropertyVariables>
+                            <!-- Keeps the data directories and node logs of a failed test. -->
+                            <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
+                        </systemPropertyVariables>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -419,6 +425,7 @@
             <id>slow</id>
             <properties>
                 <excludedGroups/>
+                <grape.test.jit/>
             </properties>
             <build>
                 <pluginManagement>

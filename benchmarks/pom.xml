@@ -15,6 +15,10 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
+        <!-- The SIMD kernels need C2. -->
+        <grape.test.jit/>
+        <!-- The coverage gate applies only to shipped modules. -->
+        <jacoco.skip>true</jacoco.skip>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId></dependency>

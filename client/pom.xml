@@ -12,6 +12,8 @@
     <name>Grape client</name>
     <properties>
         <maven.compiler.release>${grape.client.release}</maven.compiler.release>
+        <!-- These tests start no nodes, so two JVMs can run them. -->
+        <forkCount>2</forkCount>
     </properties>
     <dependencies>
         <!-- Needed only at compile time, for @HotPath. -->

@@ -20,5 +20,6 @@
         <langchain4j.version>1.18.1</langchain4j.version>
         <langchain4j-beta.version>1.18.1-beta28</langchain4j-beta.version>
         <spring-ai.version>2.0.0</spring-ai.version>
+        <grape.test.jit/>
     </properties>
 </project>

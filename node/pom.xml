@@ -19,10 +19,6 @@
         <module>gateway</module>
         <module>cli</module>
     </modules>
-    <properties>
-        <!-- Cluster tests spend much of their time waiting, so two JVMs run them in parallel. -->
-        <forkCount>2</forkCount>
-    </properties>
     <profiles>
         <profile>
             <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->

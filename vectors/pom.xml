@@ -10,6 +10,10 @@
     </parent>
     <artifactId>grape-vectors</artifactId>
     <name>Grape vectors</name>
+    <properties>
+        <!-- The SIMD kernels need C2. -->
+        <grape.test.jit/>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>

@@ -14,6 +14,8 @@
     <properties>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
         <jacoco.check.phase>none</jacoco.check.phase>
+        <!-- These tests start no nodes, so two JVMs can run them. -->
+        <forkCount>2</forkCount>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>

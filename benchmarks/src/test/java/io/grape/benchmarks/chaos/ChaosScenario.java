@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A short {@code ./grape chaos} run with three nodes and 12 seconds of faults, followed by disk damage. */
+@Tag("slow")
 class ChaosScenario {
     private static final long SEED = 2;
 
@@ -28,7 +29,7 @@ class ChaosScenario {
 
     @Test
     void acknowledgedWritesSurviveAndHistoryIsLinearizable(@TempDir Path directory) throws IOException {
-        // Each bit flip waits for its repair, so the quick suite has only one kind.
+        // Each bit flip waits for its repair, so this run, which CI includes, has only one kind.
         run(
                 Threading.MIXED,
                 FAULTS.stream()
@@ -37,7 +38,6 @@ class ChaosScenario {
                 directory);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "DEDICATED"})
     void holdsWithEveryNodeInTheSameMode(Threading threading, @TempDir Path directory) throws IOException {

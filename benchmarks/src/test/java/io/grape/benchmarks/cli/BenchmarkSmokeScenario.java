@@ -3,34 +3,25 @@ package io.grape.benchmarks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Runs each benchmark from the command line at the smallest size that still exercises the measured behavior. Timings
- * are not checked, because two tests run at a time and most disable C2.
+ * are not checked, because most runs disable C2.
  */
+@Tag("slow")
 class BenchmarkSmokeScenario {
     private static final List<String> C2_JVM_OPTIONS = List.of("-Xmx512m", "-XX:+UseSerialGC");
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir
     private Path outputDirectory;
 
-    /** Enables concurrency per method. A class-level annotation would also let other classes run alongside this one. */
     @Test
-    @Execution(ExecutionMode.CONCURRENT)
-    @Retention(RetentionPolicy.RUNTIME)
-    @interface ConcurrentTest {}
-
-    @ConcurrentTest
     void scaleOutMigratesShardsWithoutDataLoss() throws Exception {
         CommandResult result =
                 bench("scale-out --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
@@ -39,7 +30,7 @@ class BenchmarkSmokeScenario {
         assertThat(result.output()).containsPattern("writes lost\\W+0 of [1-9]");
     }
 
-    @ConcurrentTest
+    @Test
     void failoverCoversEveryLeaderFaultAndCatchUp() throws Exception {
         CommandResult result =
                 bench("failover --times 1 --groups 32 --idle-seconds 1.2 --entries 500 --partitions 1 --dir DIR");
@@ -49,7 +40,7 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("a new node", "entries missed")).isGreaterThan(500);
     }
 
-    @ConcurrentTest
+    @Test
     void systemReachesRecallAtEveryConsistencyLevel() throws Exception {
         CommandResult result = bench("system --set random-8 --rows 256 --seconds 0.05 --dir DIR --work WORK");
 
@@ -58,7 +49,7 @@ class BenchmarkSmokeScenario {
         }
     }
 
-    @ConcurrentTest
+    @Test
     void replicationCommitsEntriesInEveryLoadMode() throws Exception {
         CommandResult result =
                 bench("replication --peers aeron-cluster,bare-store --policies force --sizes 512 --rates 100"
@@ -71,7 +62,7 @@ class BenchmarkSmokeScenario {
         }
     }
 
-    @ConcurrentTest
+    @Test
     void pausedFollowerInstallsSnapshot() throws Exception {
         CommandResult result =
                 bench("snapshot-install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
@@ -79,14 +70,14 @@ class BenchmarkSmokeScenario {
         assertThat(result.output()).containsPattern("snapshot\\W+[1-9][0-9.]* MiB in");
     }
 
-    @ConcurrentTest
+    @Test
     void balanceReportsLoadPerNode() throws Exception {
         CommandResult result = bench("balance --nodes 3 --seconds 0.2 --dir DIR");
 
         assertThat(result.tableValue("500 writes/s: journal", "node 3")).isPositive();
     }
 
-    @ConcurrentTest
+    @Test
     void ingestMeasuresOneNodeAndThree() throws Exception {
         CommandResult result = bench("ingest --points 1000 --dimension 8 --rounds 1 --dir DIR");
 
@@ -95,14 +86,14 @@ class BenchmarkSmokeScenario {
         }
     }
 
-    @ConcurrentTest
+    @Test
     void isolationServesBothClients() throws Exception {
         CommandResult result = bench("isolation --quick --dir DIR --work WORK");
         assertThat(result.tableValue("beside exact batches", "exact queries/s")).isPositive();
         assertThat(result.tableValue("beside exact batches", "failed")).isZero();
     }
 
-    @ConcurrentTest
+    @Test
     void filteredReachesRecallWithEveryEngine() throws Exception {
         CommandResult result = bench("filtered --quick --set random-8 --rows 256 --work WORK");
 
@@ -120,7 +111,7 @@ class BenchmarkSmokeScenario {
         assertThat(result.output()).containsPattern("Lucene filter cache hits\\W+[1-9]");
     }
 
-    @ConcurrentTest
+    @Test
     void storesReachesRecall() throws Exception {
         CommandResult result = bench("stores --no-peers --set random-8 --rows 256 --seconds 0.2 --dir DIR --work WORK");
 
@@ -129,7 +120,7 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("Grape, one node, REST", "recall@10")).isGreaterThan(0.8);
     }
 
-    @ConcurrentTest
+    @Test
     void capacityReportsCostPerPointAndRecallInEveryCacheState() throws Exception {
         CommandResult result = bench("capacity --quick --dir DIR");
         assertThat(result.tableValue("indexed", "CPU us/point")).isPositive();
@@ -140,7 +131,7 @@ class BenchmarkSmokeScenario {
         }
     }
 
-    @ConcurrentTest
+    @Test
     void memoryReportsAllocationRate() throws Exception {
         CommandResult result = bench("memory --minutes 0.02 --warm-up 0.005 --points 100 --writes 50 --searches 10"
                 + " --idle-seconds 0.1 --dir DIR");
@@ -149,7 +140,7 @@ class BenchmarkSmokeScenario {
     }
 
     /** Resource usage may still be growing in such a short run, so either result is accepted. */
-    @ConcurrentTest
+    @Test
     void soakHasNoUnexpectedErrorsAndExitCodeMatchesResult() throws Exception {
         CommandResult result = run(
                         ChaosCluster.FAST_START_JVM_OPTIONS, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
@@ -160,7 +151,7 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("sessions, node 1", "max")).isPositive();
     }
 
-    @ConcurrentTest
+    @Test
     void indexesAreBuiltAndSearched() throws Exception {
         CommandResult result =
                 bench(C2_JVM_OPTIONS, "vectors --quick --set random-8 --rows 256 --peers lucene,jvector --work WORK");
@@ -169,14 +160,14 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("in process", "speedup")).isPositive();
     }
 
-    @ConcurrentTest
+    @Test
     void microReportsBytesPerOperation() throws Exception {
         CommandResult result = bench("micro --quick RouterBenchmark.groupOf$");
 
         assertThat(result.tableValue("RouterBenchmark.groupOf", "B/op")).isLessThan(1);
     }
 
-    @ConcurrentTest
+    @Test
     void allSkipsExcludedBenchmarks() throws Exception {
         List<String> excluded = AllCommand.argumentsByBenchmark(true).keySet().stream()
                 .filter(name -> !name.equals("ingest"))
@@ -188,12 +179,12 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("ingest", "failed")).isZero();
     }
 
-    @ConcurrentTest
+    @Test
     void chaosRunsFigureEight() throws Exception {
         assertThat(chaos("figure-8")).contains("figure 8");
     }
 
-    @ConcurrentTest
+    @Test
     void chaosChangesMembership() throws Exception {
         assertThat(chaos("membership")).contains("node 4");
     }

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class DistributionIT {
     }
 
     @Test
+    @Tag("slow")
     void demoRunsWithoutWritingToTheInstallation() throws Exception {
         List<String> before = fileNames(installation);
 

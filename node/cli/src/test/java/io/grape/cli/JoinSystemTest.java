@@ -88,6 +88,7 @@ class JoinSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void founderWithEmptyDiskRejoinsWithoutNamingAPeer() throws IOException {
         String seed = startFirst("shards: 16", "");
         try (GrapeClient client = connect(seed)) {

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The seed determines the number of acknowledged writes before each kill, but not OS scheduling. Use
  * {@code -Dgrape.seed=N} to repeat a kill schedule.
  */
-@Tag("slow")
 class KillEachNodeSystemTest {
     private static final int KILLS = 10;
     private static final int WRITES_PER_SECOND = 500;
@@ -35,7 +34,20 @@ class KillEachNodeSystemTest {
     private Path directory;
 
     @Test
+    void writesContinueAfterTheLeaderIsKilled() throws IOException {
+        try (CrashTestCluster cluster =
+                        CrashTestCluster.start(directory, "kills", TIMEOUT, REQUEST_TIMEOUT, "; seed " + seed);
+                WriteStream stream = cluster.startWrites(WRITES_PER_SECOND)) {
+            killAndRestart(
+                    cluster, stream, cluster.monitor().awaitLeader(TIMEOUT).nodeId());
+
+            cluster.verifyAllNodes(stream.stop());
+        }
+    }
+
+    @Test
     @DisplayName("acknowledgedWritesSurviveTenKills (N=3, RF=3, sync=force)")
+    @Tag("slow")
     void acknowledgedWritesSurviveTenKills() throws IOException {
         try (CrashTestCluster cluster =
                 CrashTestCluster.start(directory, "kills", TIMEOUT, REQUEST_TIMEOUT, "; seed " + seed)) {

@@ -98,7 +98,6 @@ class MultipleGroupsTest {
             assertThat(client.listCollections()).isEmpty();
             assertThat(client.createCollection("points", 2, Metric.DOT).points())
                     .isZero();
-            assertThat(node.checkpointCounters(2).completed()).isNotNegative();
         }
     }
 

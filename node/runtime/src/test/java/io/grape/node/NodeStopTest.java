@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ class NodeStopTest {
 
     /** An interrupt would close the thread's file channels and fail its final writes. */
     @Test
+    @Tag("slow")
     void closeWaitsForStalledThreadWithoutInterruptingIt() {
         StallingClock clock = new StallingClock(8);
         GrapeNode node = launch(clock);

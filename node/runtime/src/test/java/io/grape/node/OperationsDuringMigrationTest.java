@@ -40,6 +40,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,6 +145,7 @@ class OperationsDuringMigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void changeFeedReportsStoredVersions() throws InterruptedException {
         CollectionInfo info = client.createCollection("versions", 1, Metric.EUCLIDEAN);
         long[] ids = LongStream.range(0, 40).toArray();
@@ -174,6 +176,7 @@ class OperationsDuringMigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void countsAreExact() throws InterruptedException {
         CollectionClient collection = client.on(points);
         runDuringMigrations(1, () -> {
@@ -183,6 +186,7 @@ class OperationsDuringMigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void scrollReturnsEveryPointOnce() throws InterruptedException {
         CollectionClient collection = client.on(points);
         runDuringMigrations(
@@ -217,6 +221,7 @@ class OperationsDuringMigrationTest {
     }
 
     @Test
+    @Tag("slow")
     void getReturnsEveryPoint() throws InterruptedException {
         long[] ids = LongStream.range(0, POINTS).toArray();
         runDuringMigrations(

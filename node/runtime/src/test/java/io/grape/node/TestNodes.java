@@ -105,7 +105,8 @@ final class TestNodes implements AutoCloseable {
                 members,
                 directoryOf(nodeId),
                 SyncPolicy.FORCE,
-                new NodeTiming(100, 2_000, 10),
+                // A long election timeout keeps the leader stable on a busy machine. A single node has no rival.
+                members.size() == 1 ? NodeTiming.defaults() : new NodeTiming(100, 2_000, 10),
                 new JournalSettings(16, 1, checkpoints),
                 AeronSettings.embedded(),
                 limits,

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class MultiHostScenario {
     }
 
     @Test
+    @Tag("slow")
     void clientsReconnectToRemoteNodeAfterEachOutage(@TempDir Path directory) throws IOException {
         Subprocess.run(NamespaceLauncher.command(MultiHostScenario.class, directory.toString()));
 
