@@ -355,7 +355,8 @@ final class NodeBuilder {
                 () -> "the next journal segment "
                         + disk.describeShortage(journals.getLast().config().segmentBytes()),
                 new ForegroundLatency(telemetry.requests()),
-                threads::withRole);
+                threads::withRole,
+                threads.startExecutor("admission"));
     }
 
     private FileReplicaStorage replicaStorage(

@@ -16,8 +16,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -36,12 +39,14 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   driver   --&gt; ingress
- *   ingress  --&gt; driver, pipeline, query
+ *   ingress  --&gt; driver, pipeline, query, admission
  *   pipeline --&gt; driver, ingress, sync, apply
  *   sync     --&gt; pipeline
  *   apply    --&gt; driver, ingress, pipeline
  *   query    --&gt; driver, ingress
  * </pre>
+ *
+ * <p>The admission thread is connected like a query worker.
  *
  * <p>The ingress thread also runs pipeline 0, and in shared mode all others. If {@code aeron.driver-threads} places the
  * driver on it too, the two share one idle strategy.
@@ -218,6 +223,29 @@ final class NodeThreads {
             return thread;
         });
         resources.push(() -> stop(runner, idle));
+    }
+
+    /** Starts a thread that runs tasks for the ingress thread, in order. The caller bounds their number. */
+    Executor startExecutor(String name) {
+        Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        Agent agent = new Agent() {
+            @Override
+            public int doWork() {
+                Runnable task = tasks.poll();
+                if (task == null) {
+                    return 0;
+                }
+                task.run();
+                return 1;
+            }
+
+            @Override
+            public String roleName() {
+                return name;
+            }
+        };
+        start(agent, query(IdleMode.BACKOFF, () -> !tasks.isEmpty()));
+        return tasks::add;
     }
 
     /** Returns the started threads of a role, such as {@code apply}. Thread-safe. */

@@ -100,7 +100,8 @@ final class NodeProcess {
                 _ -> defect == Defect.SYNC_REPORTED_EARLY ? journal::writtenPosition : journalSync::visiblePosition,
                 () -> "the disk is full",
                 new UnmeasuredLatency(),
-                _ -> List.of()));
+                _ -> List.of(),
+                Runnable::run));
         migrationBugs = new MigrationBugInjector(node.groups(), ring, defect);
         maintenance = JournalMaintenance.of(journal, pipeline.table());
         placementAgents = new CompositeAgent(pipeline.placement());

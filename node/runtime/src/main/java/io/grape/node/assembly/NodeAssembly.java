@@ -44,6 +44,7 @@ import io.grape.store.query.QueryWorker;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -70,6 +71,7 @@ public final class NodeAssembly {
      * @param journalFull supplies the error message for a journal that has no disk space
      * @param latency latency of client requests, by which migrations are throttled
      * @param threads returns the started threads of a role
+     * @param admission validates updates for the ingress thread, one at a time
      */
     public record Ports(
             NodeStreams streams,
@@ -78,7 +80,8 @@ public final class NodeAssembly {
             IntFunction<LongSupplier> durablePosition,
             Supplier<String> journalFull,
             RequestLatency latency,
-            Function<String, List<Thread>> threads) {}
+            Function<String, List<Thread>> threads,
+            Executor admission) {}
 
     /**
      * The connected components. All agents except that of {@code monitoring} must run on the ingress thread.
@@ -202,7 +205,8 @@ public final class NodeAssembly {
                 settings.limits(),
                 settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
-                _ -> monitoring.monitor());
+                _ -> monitoring.monitor(),
+                ports.admission());
         InboundAgent ingress = new Ingress(ports.streams(), rings, sessions, newReplies(), groups, clock, context)
                 .createAgent(admin, settings.migrationLimits(), ports.peers());
         var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);

@@ -101,6 +101,7 @@ public final class InboundAgent implements Agent {
         int work = transport.doSendWork();
         work += transport.pollRaft(onRaft, RAFT_FRAGMENT_LIMIT);
         work += transport.pollIngress(onIngress, INGRESS_FRAGMENT_LIMIT);
+        work += dispatcher.pollAdmission();
         for (PeriodicTask task : tasks) {
             work += task.doWork(nowNs);
         }

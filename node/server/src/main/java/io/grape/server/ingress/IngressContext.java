@@ -3,6 +3,7 @@ package io.grape.server.ingress;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.shards.ShardRouter;
 import io.grape.store.config.NodeLimits;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -12,15 +13,17 @@ import java.util.function.Function;
  * @param maxInFlightBytes maximum size of commands that are appended but not yet applied
  * @param clientExpiryMs idle time after which a client's deduplication state expires
  * @param monitorFactory provides the node's monitors, given the metadata group's router
+ * @param admission validates the operations of updates
  */
 public record IngressContext(
         NodeLimits limits,
         long maxInFlightBytes,
         int clientExpiryMs,
 
-        Function<ShardRouter, ClusterMonitor> monitorFactory) {
-    /** Creates a context without monitoring. */
+        Function<ShardRouter, ClusterMonitor> monitorFactory,
+        Executor admission) {
+    /** Creates a context without monitoring, which validates updates on the calling thread. */
     public IngressContext(NodeLimits limits, long maxInFlightBytes, int clientExpiryMs) {
-        this(limits, maxInFlightBytes, clientExpiryMs, ClusterMonitor::none);
+        this(limits, maxInFlightBytes, clientExpiryMs, ClusterMonitor::none, Runnable::run);
     }
 }

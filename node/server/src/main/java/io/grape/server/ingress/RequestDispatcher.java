@@ -31,6 +31,7 @@ import io.grape.server.session.SessionManager;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.StateMachine;
+import io.grape.store.state.UpdateValidator;
 import io.grape.store.state.WriteValidator;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -54,6 +55,7 @@ final class RequestDispatcher {
     private final InboundRouter rings;
     private final HostedGroups groups;
     private final WriteValidator writeValidator;
+    private final AdmissionQueue admission;
     private final GroupResolver groupResolver;
     private final RequestAssembler assembler;
     private final FragmentDecoder fragment = new FragmentDecoder();
@@ -95,6 +97,13 @@ final class RequestDispatcher {
         this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes());
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
+        UpdateValidator updateValidator = new UpdateValidator();
+        this.admission = new AdmissionQueue(
+                context.admission(),
+                (update, group) -> updateValidator.validate(
+                        update, group.state(), groups.dataGroups().size()),
+                this::offerProposal,
+                replies);
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0), adminHandlers, groups.router(), replies);
     }
@@ -150,6 +159,12 @@ final class RequestDispatcher {
     @HotPath
     void expireFragments(long nowNs) {
         assembler.expire(nowNs);
+    }
+
+    /** Proposes or rejects the writes whose validation has finished, and returns their number. */
+    @HotPath
+    int pollAdmission() {
+        return admission.poll();
     }
 
     /** Returns the routing outcome counters for sharded requests. */
@@ -324,15 +339,19 @@ final class RequestDispatcher {
         if (code != ErrorCode.OK) {
             return code;
         }
-        boolean accepted = rings.of(group.groupId())
+        return admission.offer(request, group) ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+    }
+
+    @HotPath
+    private boolean offerProposal(RequestView write, HostedGroup group) {
+        return rings.of(group.groupId())
                 .offerProposal(
                         group.groupId(),
-                        request.sessionId(),
-                        request.correlationId(),
-                        request.buffer(),
-                        request.offset(),
-                        request.length());
-        return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+                        write.sessionId(),
+                        write.correlationId(),
+                        write.buffer(),
+                        write.offset(),
+                        write.length());
     }
 
     @HotPath

@@ -15,8 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Applies a list of general write operations atomically.
  *
- * <p>Validation reads only the envelope. Decoding the operations there would delay replication for all groups, and
- * apply has to check them against the committed schema anyway.
+ * <p>Validation reads only the envelope, because decoding the operations on the ingress thread would delay replication
+ * for all groups. {@link UpdateValidator} checks them on another thread.
  */
 final class UpdateHandler implements WriteHandler {
     private final UpdateDecoder decoder = new UpdateDecoder();

@@ -1,0 +1,51 @@
+package io.grape.store.state;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Update;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Decides whether the operations of an {@code Update} may enter the log. New rules belong here: they bind every client,
+ * and cannot change the meaning of an entry that is already committed.
+ *
+ * <p>Decoding can take long, so the leader calls this class on its admission thread, after {@link WriteValidator} has
+ * accepted the envelope. Thread-safe.
+ */
+public final class UpdateValidator {
+    /** Creates a validator. */
+    public UpdateValidator() {}
+
+    /**
+     * Checks the operations of one request.
+     *
+     * @param state the group's state, which may change concurrently
+     * @param replicas number of data groups on this node, each of which may be applying an update
+     * @throws GrapeException if the request must be rejected
+     */
+    public void validate(RequestView request, StateMachine state, int replicas) {
+        Collection collection = state.catalog().byId(request.collectionId());
+        if (collection == null) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_COLLECTION, Rejections.unknownCollectionMessage(request.collectionId()));
+        }
+        UpdateDecoder decoder = request.decode(new UpdateDecoder());
+        byte[] shards = new byte[decoder.shardsLength()];
+        decoder.getShards(shards, 0, shards.length);
+        byte[] body = new byte[decoder.operationsLength()];
+        decoder.getOperations(body, 0, body.length);
+
+        List<Update> operations = UpdateBatches.decode(body);
+        checkOperations(operations, BitSet.valueOf(shards), collection, state);
+    }
+
+    @SuppressWarnings("UnusedVariable")
+    private static void checkOperations(
+            List<Update> operations, BitSet shards, Collection collection, StateMachine state) {
+        // The schema is checked only in apply, so that a retry of an applied update gets its recorded outcome.
+    }
+}
