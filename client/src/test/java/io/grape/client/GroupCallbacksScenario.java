@@ -184,7 +184,7 @@ class GroupCallbacksScenario extends ClientFixture {
             CompletableFuture<WriteResult> write = client.upsertAsync(WORDS, batch(id));
             Wait.until("the write is sent", () -> !cluster.writes().isEmpty());
             write.cancel(false);
-            cluster.script = FakeNode::acknowledge;
+            nodes.getFirst().acknowledge(cluster.writes().getFirst());
             Wait.until("the write has completed", () -> client.inFlight() == 0);
         }
         assertThat(outcomes).isEmpty();

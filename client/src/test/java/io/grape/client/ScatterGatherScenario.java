@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests requests that span two data groups, against a scripted node that leads both. */
@@ -293,6 +294,7 @@ class ScatterGatherScenario extends ClientFixture {
     }
 
     @Test
+    @Tag("slow")
     void slotWaitsOfQueuedCallersDoNotAccumulate() throws Exception {
         cluster.groups = 2;
         cluster.script = (node, request) -> {};

@@ -22,11 +22,11 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -102,12 +102,10 @@ class GraphSearchSystemTest {
      * unindexed rows.
      */
     private static void awaitIndexed(GrapeClient client, CollectionInfo points) {
-        long startNs = System.nanoTime();
-        SearchResult result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
-        while (result.exact() || result.scanned() > 0) {
-            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(Duration.ofMinutes(1));
-            result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
-        }
+        Wait.until("the graph", () -> {
+            SearchResult result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
+            return !result.exact() && result.scanned() == 0;
+        });
     }
 
     private static void assertHighRecall(GrapeClient client, CollectionInfo points) {

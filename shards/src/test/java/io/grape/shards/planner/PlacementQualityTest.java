@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +112,7 @@ class PlacementQualityTest {
     }
 
     @Test
+    @Tag("slow")
     void planningForHundredNodesTakesMilliseconds() throws IOException {
         Placement placement = RingPlacement.place(topology(100), 1024, RF);
         Topology joined = topology(101);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -149,6 +150,7 @@ class SnapshotInstallTest {
     }
 
     @Test
+    @Tag("slow")
     void shutdownDoesNotWaitForStoppedApplyThreadToPause() throws Exception {
         try (CheckpointCluster cluster =
                 new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
