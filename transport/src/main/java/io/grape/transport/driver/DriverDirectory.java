@@ -1,25 +1,20 @@
 package io.grape.transport.driver;
 
 import io.aeron.CncFileDescriptor;
-import io.aeron.CommonContext;
-import io.aeron.exceptions.AeronException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.MappedByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.agrona.BufferUtil;
 import org.agrona.IoUtil;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,19 +24,23 @@ import org.slf4j.LoggerFactory;
  * <p>Shared memory is used if it has enough space, otherwise the temporary directory. Names have these forms:
  *
  * <pre>
- * grape-node-(user)-(node id)-(endpoint)-(process id)
- * grape-client-(user)-(instance id)-(process id)
+ * grape-node-(user)-(node id)-(endpoint).(process id).(random number)
+ * grape-client-(user)-(instance id).(process id).(random number)
  * </pre>
  *
- * <p>A directory is stale if its process has exited and its driver heartbeat has expired. A directory for a starting
- * node's own endpoint is stale immediately, because only one process can bind that endpoint.
+ * <p>Containers that share the parent directory can have the same endpoint and process id, hence the random number.
+ * Release 0.2.0 ignores names with dots in these places, so it does not delete a directory that is in use either.
+ *
+ * <p>A directory is stale once its {@link DriverLock} has been released.
  */
 final class DriverDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DriverDirectory.class);
     private static final String CLIENT_PREFIX = "grape-client-";
     private static final String NODE_PREFIX = "grape-node-";
     private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(100);
-    private static final long DRIVER_TIMEOUT_MS = 5_000;
+
+    /** A node of release 0.2.0 survives a pause of up to ten minutes. */
+    private static final Duration MAX_PAUSE_WITHOUT_LOCK = Duration.ofMinutes(11);
 
     private DriverDirectory() {}
 
@@ -90,25 +89,31 @@ final class DriverDirectory {
                     "aeronDirectory: " + directory + " contains unrelated files that the media driver would delete; "
                             + "specify an empty or nonexistent directory");
         }
-        if (cnc.length() > CncFileDescriptor.META_DATA_LENGTH) {
-            checkNotRunning(directory, cnc);
+        try {
+            if (isInUse(directory, Instant.now())) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        "aeronDirectory: process " + CncFile.read(directory).processId()
+                                + ", possibly in another container, is already running a media driver in " + directory
+                                + "; connect to it as an external driver, specify another directory,"
+                                + " or delete this one if that process has exited");
+            }
+        } catch (IOException e) {
+            throw new GrapeException(ErrorCode.IO_FAILURE, "aeronDirectory: cannot inspect " + directory + ": " + e, e);
         }
     }
 
-    private static void checkNotRunning(Path directory, File cnc) {
-        MappedByteBuffer mapped = IoUtil.mapExistingFile(cnc, CncFileDescriptor.CNC_FILE);
-        try {
-            UnsafeBuffer metaData = CncFileDescriptor.createMetaDataBuffer(mapped);
-            long processId = CncFileDescriptor.pid(metaData);
-            if (isDriverProcess(processId, Instant.ofEpochMilli(CncFileDescriptor.startTimestampMs(metaData)))) {
-                throw new GrapeException(
-                        ErrorCode.INVALID_CONFIGURATION,
-                        "aeronDirectory: process " + processId + " is already running a media driver in " + directory
-                                + "; connect to it as an external driver or specify another directory");
-            }
-        } finally {
-            BufferUtil.free(mapped);
+    /** Returns whether a driver may still use a directory. */
+    static boolean isInUse(Path directory, Instant now) throws IOException {
+        DriverLock.State lock = DriverLock.stateOf(directory);
+        if (lock != DriverLock.State.ABSENT) {
+            return lock == DriverLock.State.HELD;
         }
+        CncFile cnc = CncFile.read(directory);
+        Instant expiry = now.minus(MAX_PAUSE_WITHOUT_LOCK);
+        return isDriverProcess(cnc.processId(), cnc.started())
+                || cnc.heartbeat().isAfter(expiry)
+                || Files.getLastModifiedTime(directory).toInstant().isAfter(expiry);
     }
 
     /**
@@ -140,11 +145,7 @@ final class DriverDirectory {
 
     /** Returns the directory name for a node's driver. */
     static String nodeName(String user, int nodeId, String endpoint, long processId) {
-        return nodePrefix(user, nodeId, endpoint) + processId;
-    }
-
-    private static String nodePrefix(String user, int nodeId, String endpoint) {
-        return NODE_PREFIX + sanitize(user) + "-" + nodeId + "-" + sanitize(endpoint) + "-";
+        return NODE_PREFIX + sanitize(user) + "-" + nodeId + "-" + sanitize(endpoint) + uniqueSuffix(processId);
     }
 
     /**
@@ -153,7 +154,11 @@ final class DriverDirectory {
      * @param instanceId distinguishes clients in the same process
      */
     static String clientName(String user, long instanceId, long processId) {
-        return CLIENT_PREFIX + sanitize(user) + "-" + Long.toHexString(instanceId) + "-" + processId;
+        return CLIENT_PREFIX + sanitize(user) + "-" + Long.toHexString(instanceId) + uniqueSuffix(processId);
+    }
+
+    private static String uniqueSuffix(long processId) {
+        return "." + processId + "." + Long.toHexString(new SecureRandom().nextLong());
     }
 
     private static String sanitize(String text) {
@@ -168,25 +173,11 @@ final class DriverDirectory {
 
     /** Removes the user's stale driver directories under {@code parent} and returns the number removed. */
     static int removeStale(Path parent, String user) {
-        return remove(parent, CLIENT_PREFIX + sanitize(user) + "-", DriverDirectory::isStale)
-                + remove(parent, NODE_PREFIX + sanitize(user) + "-", DriverDirectory::isStale);
-    }
-
-    /**
-     * Removes the directories of a node's earlier processes without waiting for their heartbeats to expire. The
-     * caller must have verified that {@code endpoint} is free.
-     *
-     * @return the number of directories removed
-     */
-    static int removeForNode(Path parent, String user, int nodeId, String endpoint) {
-        return remove(parent, nodePrefix(user, nodeId, endpoint), directory -> true);
-    }
-
-    private static int remove(Path parent, String prefix, Predicate<Path> condition) {
+        String glob = "{" + CLIENT_PREFIX + "," + NODE_PREFIX + "}" + sanitize(user) + "-*[0-9a-f]";
         int removed = 0;
-        try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, prefix + "*")) {
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, glob)) {
             for (Path directory : directories) {
-                if (condition.test(directory)) {
+                if (isStale(directory)) {
                     IoUtil.delete(directory.toFile(), true);
                     removed++;
                 }
@@ -198,31 +189,10 @@ final class DriverDirectory {
     }
 
     private static boolean isStale(Path directory) {
-        return isStale(directory, line -> LOG.trace("{}", line));
-    }
-
-    /** @param logger receives diagnostic messages from Aeron's liveness check */
-    static boolean isStale(Path directory, Consumer<String> logger) {
-        String name = directory.getFileName().toString();
-        long processId;
         try {
-            processId = Long.parseLong(name.substring(name.lastIndexOf('-') + 1));
-        } catch (NumberFormatException e) {
-            LOG.debug("Skipping directory without a process id suffix: {}", directory, e);
-            return false;
-        }
-        if (isAlive(processId)) {
-            return false;
-        }
-        // The directory may belong to a container in another PID namespace, so also check the driver heartbeat.
-        File file = directory.toFile();
-        try {
-            return !CommonContext.isDriverActive(file, DRIVER_TIMEOUT_MS, logger);
-        } catch (AeronException e) {
-            LOG.debug("Directory belongs to a driver that never finished starting: {}", directory, e);
-            return true;
-        } catch (IllegalStateException e) {
-            LOG.debug("Directory is being removed by another process: {}", directory, e);
+            return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS) && !isInUse(directory, Instant.now());
+        } catch (IOException e) {
+            LOG.debug("Skipping a directory that is unreadable or has just been removed: {}", directory, e);
             return false;
         }
     }

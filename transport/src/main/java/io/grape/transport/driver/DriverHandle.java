@@ -71,6 +71,7 @@ public final class DriverHandle implements AutoCloseable {
     private static final int MAX_WINDOW_LENGTH = 1024 * 1024;
 
     private final @Nullable MediaDriver driver;
+    private final @Nullable DriverLock lock;
     private final @Nullable AgentInvoker invoker;
     private final Aeron aeron;
     private final Path directory;
@@ -113,8 +114,14 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     private DriverHandle(
-            @Nullable MediaDriver driver, Aeron aeron, Path directory, IdleStrategies idleStrategies, Hooks hooks) {
+            @Nullable MediaDriver driver,
+            @Nullable DriverLock lock,
+            Aeron aeron,
+            Path directory,
+            IdleStrategies idleStrategies,
+            Hooks hooks) {
         this.driver = driver;
+        this.lock = lock;
         this.hooks = hooks;
         this.pollerIdle = idleStrategies.idle();
         this.space = new BufferSpace(
@@ -141,16 +148,11 @@ public final class DriverHandle implements AutoCloseable {
     /**
      * Launches or connects to the media driver for a node. The caller must close the handle.
      *
-     * @param endpoint the node's {@code host:port}, which the caller has verified to be free
+     * @param endpoint the node's {@code host:port}, which becomes part of the name of the directory
      */
     public static DriverHandle forNode(DriverConfig config, int nodeId, String endpoint) {
         String user = user();
         if (!config.external()) {
-            for (Path parent : PARENT_DIRS) {
-                if (Files.isDirectory(parent)) {
-                    DriverDirectory.removeForNode(parent, user, nodeId, endpoint);
-                }
-            }
             removeStaleDirectories(user);
         }
         return open(config, DriverDirectory.nodeName(user, nodeId, endpoint, processId()), Clocks.SYSTEM);
@@ -199,6 +201,7 @@ public final class DriverHandle implements AutoCloseable {
             // No thread uses these idle strategies with an external driver, so waking them is a no-op.
             return new DriverHandle(
                     null,
+                    null,
                     connect(directory, timeoutMs, null, hooks),
                     directory,
                     IdleStrategies.of(config, null),
@@ -218,22 +221,37 @@ public final class DriverHandle implements AutoCloseable {
         DriverSelector selector =
                 config.threadingMode() == DriverThreadingMode.DEDICATED ? null : DriverSelector.open();
         MediaDriver driver = null;
+        DriverLock lock = null;
         try {
             IdleStrategies idleStrategies = IdleStrategies.of(config, selector);
             Hooks hooks = new Hooks(true, clocks);
             driver = launch(config, directory, idleStrategies, hooks);
+            lock = lock(directory);
             AgentInvoker invoker = driver.sharedAgentInvoker();
             AgentInvoker clientInvoker =
                     invoker == null ? null : idleStrategies.resolver().wrapInvoker(invoker, errorHandler());
             return new DriverHandle(
                     driver,
+                    lock,
                     connect(directory, ClientLivenessMonitor.NO_TIMEOUT_MS, clientInvoker, hooks),
                     directory,
                     idleStrategies,
                     hooks);
         } catch (RuntimeException e) {
-            CloseHelper.quietCloseAll(driver, selector);
+            CloseHelper.quietCloseAll(driver, selector, lock);
             throw e;
+        }
+    }
+
+    private static DriverLock lock(Path directory) {
+        try {
+            return DriverLock.acquire(directory);
+        } catch (IOException e) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.IO_FAILURE,
+                    "cannot lock " + directory + ": " + e + ". Choose an Aeron directory that supports file locks.",
+                    e);
         }
     }
 
@@ -501,6 +519,6 @@ public final class DriverHandle implements AutoCloseable {
         for (int cycle = 0; cycle < MAX_DRAIN_CYCLES && !aeron.isClosed() && doWork() > 0; cycle++) {
             Thread.onSpinWait();
         }
-        CloseHelper.closeAll(aeron, driver, selector);
+        CloseHelper.closeAll(aeron, driver, selector, lock);
     }
 }

@@ -1,11 +1,22 @@
 package io.grape.transport.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.aeron.CncFileDescriptor;
+import io.aeron.CommonContext;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,53 +41,106 @@ class DriverDirectoryTest {
     }
 
     @Test
-    void sanitizesDirectoryNames() {
-        assertThat(DriverDirectory.nodeName("a/b", 3, "[::1]:9000", 42)).isEqualTo("grape-node-a_b-3-___1__9000-42");
-        assertThat(DriverDirectory.clientName("me", 255, 42)).isEqualTo("grape-client-me-ff-42");
+    void namesAreSanitizedAndDifferForTheSameEndpointAndProcessId() {
+        assertThat(DriverDirectory.nodeName("a/b", 3, "[::1]:9000", 42))
+                .startsWith("grape-node-a_b-3-___1__9000.42.")
+                .isNotEqualTo(DriverDirectory.nodeName("a/b", 3, "[::1]:9000", 42));
+        assertThat(DriverDirectory.clientName("me", 255, 42)).startsWith("grape-client-me-ff.42.");
+    }
+
+    /** The locked directory has neither a known process nor a heartbeat, as if it were paused in another container. */
+    @Test
+    void removesOnlyReleasedDirectoriesOfSameUser() throws IOException {
+        Path node = create(DriverDirectory.nodeName("me", 1, "a:1", 1));
+        Path client = create(DriverDirectory.clientName("me", 1, 1));
+        Path otherUser = create(DriverDirectory.clientName("you", 1, 1));
+        for (Path directory : List.of(node, client, otherUser)) {
+            DriverLock.acquire(directory).close();
+        }
+        Path starting = create(DriverDirectory.nodeName("me", 1, "a:1", 1));
+        Path unrelated = age(create("grape-client-me-x-y"));
+        Path paused = create(DriverDirectory.nodeName("me", 1, "a:1", exitedProcessId()));
+        try (DriverLock _ = DriverLock.acquire(paused)) {
+            age(paused);
+
+            assertThat(DriverDirectory.removeStale(sharedMemory, "me")).isEqualTo(2);
+        }
+        assertThat(List.of(node, client)).noneMatch(Files::exists);
+        assertThat(List.of(otherUser, starting, unrelated, paused)).allMatch(Files::exists);
     }
 
     @Test
-    void removesOnlyStaleDirectoriesOfSameUser() throws IOException {
-        long deadPid = exitedProcessId();
-        long livePid = ProcessHandle.current().pid();
-        Path staleDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.clientName("me", 1, deadPid)));
-        Files.writeString(staleDir.resolve("file"), "left over");
-        Path staleNodeDir =
-                Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", deadPid)));
-        Path activeDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.clientName("me", 2, livePid)));
-        Path otherUserDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.clientName("you", 3, deadPid)));
-        Path malformedDir = Files.createDirectory(sharedMemory.resolve("grape-client-me-x-y"));
-        assertThat(DriverDirectory.removeStale(sharedMemory, "me")).isEqualTo(2);
-        assertThat(staleDir).doesNotExist();
-        assertThat(staleNodeDir).doesNotExist();
-        assertThat(activeDir).exists();
-        assertThat(otherUserDir).exists();
-        assertThat(malformedDir).exists();
+    void nodeWithTheSameIdAndEndpointLeavesALiveDirectoryAlone() {
+        try (DriverHandle first = DriverHandle.forNode(DriverConfig.embedded(), 1, "localhost:1")) {
+            DriverHandle.forNode(DriverConfig.embedded(), 1, "localhost:1").close();
+
+            assertThat(first.directory().resolve("cnc.dat")).exists();
+        }
     }
 
-    /** Aeron logs just before opening the CnC file, so deleting it from the log callback reproduces the race. */
     @Test
-    void skipsDirectoryRemovedConcurrently() throws IOException {
-        Path staleDir = Files.createDirectory(
-                sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", exitedProcessId())));
-        Path cnc = Files.write(staleDir.resolve("cnc.dat"), new byte[4096]);
+    void directoryWithoutALockIsKeptForTheLongestSurvivablePause() throws IOException {
+        Path old = create("grape-node-me-1-a_1-7");
+        var context = new MediaDriver.Context()
+                .aeronDirectoryName(tempDir.resolve("driver").toString())
+                .threadingMode(ThreadingMode.INVOKER);
+        try (MediaDriver _ = MediaDriver.launch(context)) {
+            var cnc = new UnsafeBuffer(Files.readAllBytes(tempDir.resolve("driver/cnc.dat")));
+            cnc.putLong(CncFileDescriptor.pidOffset(0), exitedProcessId());
+            Files.write(old.resolve("cnc.dat"), cnc.byteArray());
+        }
+        age(old);
 
-        assertThat(DriverDirectory.isStale(staleDir, _ -> cnc.toFile().delete()))
+        assertThat(DriverDirectory.isInUse(old, Instant.now().plus(Duration.ofMinutes(9))))
+                .isTrue();
+        assertThat(DriverDirectory.isInUse(old, Instant.now().plus(Duration.ofMinutes(12))))
                 .isFalse();
+    }
 
-        assertThat(cnc).doesNotExist();
+    /**
+     * Aeron checks the file's length, logs, and opens it in a mode that creates it. The callback leaves the empty file that
+     * this produces if another starting node deletes the old one in between.
+     */
+    @Test
+    void cncFileThatBreaksAeronsLivenessCheckIsRemoved() throws IOException {
+        Path stale = create("grape-node-me-1-a_1-7");
+        Path cnc = Files.write(stale.resolve("cnc.dat"), new byte[4096]);
+        Path empty = Files.createFile(stale.resolve("empty"));
+        assertThatThrownBy(() -> CommonContext.isDriverActive(
+                        stale.toFile(), 0, _ -> empty.toFile().renameTo(cnc.toFile())))
+                .isInstanceOf(IndexOutOfBoundsException.class)
+                .hasMessage("Range [0, 0 + 128) out of bounds for length 0");
+        age(stale);
+
+        assertThat(DriverDirectory.removeStale(sharedMemory, "me")).isOne();
     }
 
     @Test
-    void removesDirectoryForSameEndpointRegardlessOfPid() throws IOException {
-        long livePid = ProcessHandle.current().pid();
-        Path sameEndpointDir =
-                Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", livePid)));
-        Path otherEndpointDir =
-                Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:10", livePid)));
-        assertThat(DriverDirectory.removeForNode(sharedMemory, "me", 1, "a:1")).isEqualTo(1);
-        assertThat(sameEndpointDir).doesNotExist();
-        assertThat(otherEndpointDir).exists();
+    void concurrentStartsRemoveStaleDirectoriesWithAnyContent() throws IOException {
+        Random random = new Random(1);
+        for (int i = 0; i < 500; i++) {
+            byte[] content = new byte[random.nextInt(256)];
+            if (random.nextBoolean()) {
+                random.nextBytes(content);
+            }
+            Path stale = create("grape-node-me-1-a_1-" + i);
+            Files.write(stale.resolve("cnc.dat"), content);
+            age(stale);
+        }
+
+        var other = CompletableFuture.runAsync(() -> DriverDirectory.removeStale(sharedMemory, "me"));
+        DriverDirectory.removeStale(sharedMemory, "me");
+        other.join();
+
+        assertThat(sharedMemory).isEmptyDirectory();
+    }
+
+    private Path create(String name) throws IOException {
+        return Files.createDirectory(sharedMemory.resolve(name));
+    }
+
+    private static Path age(Path directory) throws IOException {
+        return Files.setLastModifiedTime(directory, FileTime.from(Instant.EPOCH));
     }
 
     @Test
