@@ -2,6 +2,7 @@ package io.grape.benchmarks.chaos;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
  */
 final class NodeLogChecker {
     private static final List<String> DISK_FULL_CODES = List.of("code=STORAGE_FULL", "code=DISK_SPACE");
+    private static final Pattern STACK_TRACE_LINE = Pattern.compile("\t|Caused by: |[\\w.$]+(Exception|Error)\\b");
     static final String CHECKPOINT_LOADED = "Checkpoint loaded";
     static final String SNAPSHOT_INSTALLED = "Snapshot installed";
     private static final List<String> CORRUPTION_MESSAGES =
@@ -38,7 +40,13 @@ final class NodeLogChecker {
 
     /** Scans a node's log, which covers all of its restarts. */
     void scan(int node, Stream<String> lines) {
-        lines.forEach(line -> {
+        boolean isInViolation = false;
+        for (String line : lines.toList()) {
+            if (isInViolation && STACK_TRACE_LINE.matcher(line).lookingAt()) {
+                violations.add(violations.removeLast() + "\n" + line);
+                continue;
+            }
+            isInViolation = false;
             if (line.contains(CHECKPOINT_LOADED)) {
                 checkpointsLoaded++;
             } else if (line.contains(SNAPSHOT_INSTALLED)) {
@@ -47,10 +55,12 @@ final class NodeLogChecker {
                 diskFullExits += line.contains("Node exited") ? 1 : 0;
             } else if (FORBIDDEN_MESSAGES.stream().anyMatch(line::contains)) {
                 violations.add("node " + node + " logged: " + line);
+                isInViolation = true;
             }
-        });
+        }
     }
 
+    /** Returns the forbidden messages, each with its stack trace. */
     List<String> violations() {
         return List.copyOf(violations);
     }

@@ -44,6 +44,19 @@ class NodeLogCheckerTest {
     }
 
     @Test
+    void reportsAnExceptionWithItsStackTrace() {
+        String trace = """
+                Exception in thread "main" java.lang.IllegalStateException: cannot start
+                \tat io.grape.node.GrapeNode.start(GrapeNode.java:1)
+                Caused by: java.lang.IndexOutOfBoundsException
+                \t... 1 more""";
+
+        checker.scan(3, (trace + "\nWARN  Unrelated\n\tat another.Trace").lines());
+
+        assertThat(checker.violations()).containsExactly("node 3 logged: " + trace);
+    }
+
+    @Test
     void allowsExitOnFullDisk() {
         checker.scan(1, """
                 ERROR FatalHandler Fatal error, stopping node: code=STORAGE_FULL text=...

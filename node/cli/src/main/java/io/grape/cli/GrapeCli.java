@@ -158,6 +158,9 @@ public final class GrapeCli implements Runnable {
             }
             case GrapeException rejection -> {
                 err.println("grape: " + rejection.code() + ": " + rejection.getMessage());
+                if (rejection.code() == ErrorCode.INTERNAL && rejection.getCause() != null) {
+                    LOG.error("Command failed", rejection);
+                }
                 yield ExitCode.of(rejection.code());
             }
             case IOException fault -> {

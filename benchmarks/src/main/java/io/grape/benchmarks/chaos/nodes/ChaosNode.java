@@ -54,6 +54,7 @@ final class ChaosNode {
             }
         } catch (GrapeException e) {
             System.out.println("Node exited: code=" + e.code() + " text=" + e.getMessage());
+            e.printStackTrace(System.out);
             System.exit(EXIT_FAILURE);
         }
     }
