@@ -20,7 +20,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.grape.codecs.sbe"
                    id="7"
-                   version="4"
+                   version="5"
                    semanticVersion="0.1"
                    description="Grape wire protocol and journal records"
                    byteOrder="littleEndian">
@@ -565,6 +565,7 @@
         <field name="desiredReplicas" id="19" type="int32" sinceVersion="4" description="Number of voters that the placement assigns to a data group, or 0"/>
         <field name="activeFeatureVersion" id="20" type="int32" sinceVersion="4" description="Feature version that the replica has activated"/>
         <field name="supportedFeatureVersion" id="21" type="int32" sinceVersion="4" description="Highest feature version that the node supports"/>
+        <field name="clusterUid" id="40" type="int64" sinceVersion="5" description="Random identifier of the cluster, or 0 before feature version 3"/>
         <data name="syncPolicy" id="14" type="varStringEncoding" description="Name of the journal sync policy"/>
         <data name="dataDirectory" id="15" type="varStringEncoding" description="Path of the data directory"/>
         <data name="version" id="16" type="varStringEncoding" description="Grape version"/>
@@ -1033,6 +1034,17 @@
         <data name="endpoint" id="3" type="varStringEncoding" description="host:port of the node to add; empty to update a member"/>
         <data name="zone" id="4" type="varStringEncoding" description="Failure domain, or empty"/>
     </sbe:message>
+    <sbe:message name="SetClusterUid" id="440" sinceVersion="5" description="Metadata log command: sets the cluster UID unless there is one; requires feature version 3">
+        <field name="clusterUid" id="1" type="int64" description="Random and positive"/>
+    </sbe:message>
+
+    <sbe:message name="NodeEndpoint" id="441" sinceVersion="5" description="Peer message on the bulk stream, and metadata log command: a member's endpoint, which replaces one with fewer moves; requires feature version 3">
+        <field name="clusterUid" id="1" type="int64" description="UID of the member's cluster"/>
+        <field name="nodeId" id="2" type="int32" description="Node id"/>
+        <field name="moves" id="3" type="int32" description="Number of times that the member has changed its endpoint"/>
+        <data name="endpoint" id="4" type="varStringEncoding" description="host:port at which other nodes reach the member"/>
+    </sbe:message>
+
     <sbe:message name="JoinCluster" id="341" sinceVersion="4" description="Admin request: assigns an id to the node at an endpoint and adds it; idempotent">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>

@@ -1,9 +1,11 @@
 package io.grape.client;
 
+import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PlacementOperation;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Manages cluster membership and replica placement. Obtain an instance from {@link GrapeClient#admin}.
@@ -42,6 +44,16 @@ public final class ClusterAdmin {
                 client.memberEndpoints(),
                 router.table(),
                 (nodeId, groupId) -> new NodeClient(client, router, nodeId).statusAsync(groupId));
+    }
+
+    /**
+     * Returns the random identifier of the cluster, as 16 hexadecimal digits. It is empty until the node that responds has
+     * applied its assignment, which follows the activation of feature version 3.
+     */
+    public Optional<String> clusterUid() {
+        client.checkNotPollingThread();
+        ClientRequest request = router.request().status(RequestRouter.METADATA_GROUP);
+        return GrapeClient.await(router.call(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::clusterUid));
     }
 
     /**

@@ -15,8 +15,10 @@ import io.grape.shards.rebalance.RebalanceState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.agrona.DirectBuffer;
 
 /** Decodes validated reply frames into result objects. Each {@code offset} is that of the frame's message header. */
@@ -113,6 +115,14 @@ final class ReplyDecoder {
         }
         return new Rebalance(
                 runId, isRunning, isPaused, isAutomatic, underReplicated, maxConcurrent, etaMs, moves, reply.text());
+    }
+
+    static Optional<String> clusterUid(DirectBuffer buffer, int offset, List<Position> positions) {
+        long uid = new StatusReplyDecoder()
+                .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                .clusterUid();
+        // The reply of an older node lacks the field, which then decodes as a negative number.
+        return uid > 0 ? Optional.of(HexFormat.of().toHexDigits(uid)) : Optional.empty();
     }
 
     static NodeStatus status(DirectBuffer buffer, int offset, List<Position> positions) {

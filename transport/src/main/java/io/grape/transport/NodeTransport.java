@@ -17,6 +17,7 @@ import io.grape.transport.tls.TlsContext;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
@@ -347,6 +348,25 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         var added =
                 new PeerStreams(peer.nodeId(), newPublisher(peer, StreamId.RAFT), newPublisher(peer, StreamId.BULK));
         peers = ArrayUtil.add(peers, added);
+    }
+
+    /** Opens the Raft stream to a registered peer without sending a message, which shows the peer that it is reachable. */
+    public void connect(int peerNodeId) {
+        PeerPublisher publisher = publisher(peerNodeId, StreamId.RAFT);
+        if (publisher != null) {
+            publisher.connect();
+        }
+    }
+
+    /** Returns whether a peer has accepted a Raft stream from this node. */
+    public boolean reachesAnyPeer() {
+        return Arrays.stream(peers).anyMatch(peer -> peer.raft().isConnected());
+    }
+
+    /** Returns whether any node has opened a Raft stream to this one. Thread-safe. */
+    @HotPath
+    public boolean isReachedByPeer() {
+        return raft.adapter().senderCount() > 0;
     }
 
     private PeerPublisher newPublisher(Peer peer, int streamId) {

@@ -76,6 +76,11 @@ public final class PeerPublisher implements AutoCloseable {
         this.nextAttemptNs = clock.nanoTime();
     }
 
+    /** Asks {@link #doSendWork} to connect before the first offer. */
+    void connect() {
+        isWanted = true;
+    }
+
     /** Offers a message without blocking. */
     @HotPath
     public SendOutcome offer(DirectBuffer buffer, int offset, int length) {

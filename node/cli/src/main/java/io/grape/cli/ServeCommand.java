@@ -1,6 +1,7 @@
 package io.grape.cli;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.node.EndpointGuard;
 import io.grape.node.WipedFounderCheck;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.JoinedConfig;
@@ -75,6 +76,12 @@ final class ServeCommand implements Callable<Integer> {
             description = "Admin API key for --join. Default: the environment variable GRAPE_API_KEY")
     private @Nullable Path keyFile;
 
+    @Option(
+            names = "--moved-from",
+            paramLabel = "HOST:PORT",
+            description = "Move a stopped member from this endpoint to the one that is now configured")
+    private @Nullable String movedFrom;
+
     @Option(names = "--zone", paramLabel = "NAME", description = "Failure domain; replicas are spread across zones")
     private @Nullable String zone;
 
@@ -132,6 +139,7 @@ final class ServeCommand implements Callable<Integer> {
         OptionRules.of(spec)
                 .excludes("--print-config", "--unsafe-bootstrap-with-quorum", "--parent-pid")
                 .excludes("--join", "--unsafe-bootstrap-with-quorum")
+                .excludes("--print-config", "--moved-from")
                 .requires("--api-key-file", "--join")
                 .noEffectIf(
                         hasWildcardHost() && httpHost != null && !httpHost.equals(host),
@@ -175,7 +183,11 @@ final class ServeCommand implements Callable<Integer> {
             ClusterJoiner.join(config, seeds, advertisedHost(), port, ClientOptions.credentials(keyFile));
             config = config();
         }
-        String registered = "because the node has joined at " + config.endpoint();
+        if (movedFrom != null) {
+            EndpointGuard.move(config, movedFrom, requestedEndpoint(config));
+            config = config();
+        }
+        String registered = "without --moved-from, because the node has joined at " + config.endpoint();
         OptionRules.of(spec)
                 .noEffectIf(port != null && port != MemberConfig.portOf(config.endpoint()), registered, "--port")
                 .noEffectIf(!hasWildcardHost() && !config.endpoint().startsWith(host + ":"), registered, "--host");
@@ -193,6 +205,14 @@ final class ServeCommand implements Callable<Integer> {
     /** Returns the host of the UDP endpoint, or null for the default. Peers could not reach a wildcard. */
     private @Nullable String advertisedHost() {
         return hasWildcardHost() ? null : host;
+    }
+
+    /** The configuration of a node that has joined has its previous endpoint, whatever the options. */
+    private String requestedEndpoint(NodeConfig config) {
+        String endpoint = config.endpoint();
+        String configuredHost = endpoint.substring(0, endpoint.lastIndexOf(':'));
+        return Objects.requireNonNullElse(advertisedHost(), configuredHost) + ":"
+                + Objects.requireNonNullElse(port, MemberConfig.portOf(endpoint));
     }
 
     private NodeConfig config() {

@@ -8,6 +8,7 @@ import io.grape.platform.file.IoErrors;
 import io.grape.platform.file.LockFile;
 import io.grape.shards.ShardTable;
 import io.grape.store.checkpoint.CheckpointCopier;
+import io.grape.store.checkpoint.GroupCheckpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * node.lock       locked while a process uses the directory, together with node.lock.guard
  * node.identity   one key=value per line: format, secure, node, disk, incarnation, shards, groups, rejoined, crc;
  *                 node.identity.copy is read if it is corrupt
+ * node.endpoint   the endpoint at which the directory was last used; see EndpointRecord
  * cluster.yaml    on a node that joined, the configuration that it received
  * journal/        the Raft logs of all groups, in one journal per pipeline
  * checkpoints/    each group's checkpoints, from which log replay starts
@@ -183,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static FaultException cannotOpen(Path path, IOException cause) {
+    static FaultException cannotOpen(Path path, IOException cause) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,
@@ -406,6 +408,14 @@ public final class DataDirectory implements AutoCloseable {
                     "cannot list " + parent + ": " + IoErrors.reason(ex),
                     ex);
         }
+    }
+
+    /** Returns the directories of a group in a data directory that need not be open. */
+    static GroupCheckpoints.Directories directoriesOf(Path path, int groupId) {
+        String name = Integer.toString(groupId);
+        return new GroupCheckpoints.Directories(
+                path.resolve("checkpoints").resolve(name),
+                path.resolve("collections").resolve(name));
     }
 
     /** Returns a group's checkpoint directory. */

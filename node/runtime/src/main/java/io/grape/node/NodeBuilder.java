@@ -1,5 +1,7 @@
 package io.grape.node;
 
+import io.grape.cluster.Proposer;
+import io.grape.cluster.metadata.ClusterUidProposer;
 import io.grape.cluster.monitor.MonitorComponents;
 import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.codecs.FaultException;
@@ -33,6 +35,7 @@ import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.ClusterIdFilter;
+import io.grape.server.EndpointAnnouncer;
 import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
 import io.grape.server.ingress.InboundAgent;
@@ -68,6 +71,7 @@ import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.WorkloadMonitor;
 import io.grape.transport.NodeTransport;
+import io.grape.transport.Peer;
 import io.grape.transport.TransportConfig;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.IdleMode;
@@ -164,10 +168,9 @@ final class NodeBuilder {
     }
 
     private GroupStatus build() {
+        EndpointGuard guard = EndpointGuard.check(config);
         DataDirectory data = openDataDirectory();
-        // The transport does not depend on storage, so open it in parallel with recovery.
-        TransportOpener transportOpener = register(TransportOpener.start(
-                "grape-" + config.nodeId() + "-open-streams", () -> NodeTransport.open(transportConfig())));
+        TransportOpener transportOpener = openTransport(guard);
         CollectionStores stores = startStores(data, telemetry.budget());
         JournalSet journals = register(journalOpener(data).open(this::journalConfig));
         // Sync the journals just before they close, so that a clean shutdown is durable under every sync policy.
@@ -188,7 +191,7 @@ final class NodeBuilder {
         List<JournalSyncAgent> syncAgents =
                 journals.all().stream().map(this::newSyncAgent).toList();
         var addresses = PeerDiscovery.of(config.nodeId(), node.nodes(), groups, node::leaderChanges, clock.nanoTime());
-        PeerLink link = new PeerLink(transport, node.rings().maxLength(), addresses, clock);
+        PeerLink link = guard.admit(replicas, self -> newLink(self, transport, node, addresses));
         NodeThreads threads = createThreads(transport, journals.layout());
         NodeAssembly.Agents agents = node.connect(ports(transport, link, journals.all(), syncAgents, threads));
         InboundAgent ingress = agents.ingress();
@@ -211,7 +214,7 @@ final class NodeBuilder {
         startQueryWorkers(node, threads);
         Agent counters = telemetry.createCounters(journals.all(), registry, transport, clock);
         threads.startPipelines(
-                List.of(ingress, link, agents.health()),
+                List.of(ingress, link, agents.health(), newUidProposer(node)),
                 List.of(
                         agents.queries(),
                         new WriteTriggeredAgent(List.of(counters), journals::writtenPosition, clock),
@@ -228,6 +231,26 @@ final class NodeBuilder {
                         groups, replicas.cluster(), agents.monitoring().monitor(), agents.health()),
                 stores::isWarmingUp);
         return groups.metadata().status();
+    }
+
+    /** The transport does not depend on storage, so it opens in parallel with recovery. */
+    private TransportOpener openTransport(EndpointGuard guard) {
+        List<Peer> peers = guard.confirmingPeers();
+        return register(TransportOpener.start(
+                "grape-" + config.nodeId() + "-open-streams",
+                () -> guard.confirm(NodeTransport.open(transportConfig()), peers)));
+    }
+
+    private PeerLink newLink(
+            EndpointAnnouncer.Self self, NodeTransport transport, NodeAssembly node, PeerDiscovery addresses) {
+        var announcer = new EndpointAnnouncer(
+                self, transport, node.nodes(), node.groups().metadata(), Proposer.into(node.rings()), clock.nanoTime());
+        return new PeerLink(transport, node.rings().maxLength(), addresses, announcer, clock);
+    }
+
+    private Agent newUidProposer(NodeAssembly node) {
+        long candidateUid = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+        return new ClusterUidProposer(node.groups().metadata(), candidateUid, Proposer.into(node.rings()), clock);
     }
 
     private JournalSyncAgent newSyncAgent(Journal journal) {

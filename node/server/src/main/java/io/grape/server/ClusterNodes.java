@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The local view of the cluster's nodes. In decreasing precedence, it merges the metadata group's registry, the
- * configuration, and addresses discovered from peers.
+ * The local view of the cluster's nodes. In decreasing precedence, it merges announced moves, the metadata group's
+ * registry, the configuration, and addresses discovered from peers.
  *
  * <p>Readable from any thread. The lists are read on every duty cycle, so they are cached until an input changes.
  */
@@ -20,16 +20,24 @@ public final class ClusterNodes {
     private final List<MemberConfig> configured;
     private final ClusterState cluster;
     private volatile Map<Integer, String> discovered = Map.of();
+    private volatile Map<Integer, Move> announced = Map.of();
     private volatile Snapshot snapshot;
 
+    /** A move that the local registry may not contain yet. */
+    private record Move(int count, String endpoint) {}
+
     private record Snapshot(
-            NodeRegistry registry, Map<Integer, String> discovered, List<MemberConfig> members, List<Peer> peers) {}
+            NodeRegistry registry,
+            Map<Integer, String> discovered,
+            Map<Integer, Move> announced,
+            List<MemberConfig> members,
+            List<Peer> peers) {}
 
     public ClusterNodes(int localNodeId, List<MemberConfig> configured, ClusterState cluster) {
         this.localNodeId = localNodeId;
         this.configured = List.copyOf(configured);
         this.cluster = cluster;
-        this.snapshot = buildSnapshot(cluster.registry(), discovered);
+        this.snapshot = buildSnapshot(cluster.registry(), discovered, announced);
     }
 
     /** Returns the nodes that clients may connect to, including the local node. */
@@ -71,25 +79,62 @@ public final class ClusterNodes {
         return changed;
     }
 
+    ClusterState cluster() {
+        return cluster;
+    }
+
+    /** Returns the members as the local configuration lists them. */
+    List<MemberConfig> configured() {
+        return configured;
+    }
+
+    /**
+     * Uses a node's new endpoint until the registry has caught up. Must be called on the ingress thread.
+     *
+     * @param count how often the node has moved
+     * @return whether the move was unknown
+     */
+    boolean addMove(int nodeId, int count, String endpoint) {
+        Move known = announced.get(nodeId);
+        if (count <= cluster.registry().movesOf(nodeId) || (known != null && count <= known.count())) {
+            return false;
+        }
+        Map<Integer, Move> merged = new HashMap<>(announced);
+        merged.put(nodeId, new Move(count, endpoint));
+        announced = Map.copyOf(merged);
+        return true;
+    }
+
     private Snapshot current() {
         NodeRegistry registry = cluster.registry();
         Map<Integer, String> endpoints = discovered;
+        Map<Integer, Move> moves = announced;
         Snapshot cached = snapshot;
-        if (cached.registry().equals(registry) && cached.discovered().equals(endpoints)) {
+        if (cached.registry().equals(registry)
+                && cached.discovered().equals(endpoints)
+                && cached.announced().equals(moves)) {
             return cached;
         }
-        Snapshot next = buildSnapshot(registry, endpoints);
+        Snapshot next = buildSnapshot(registry, endpoints, moves);
         snapshot = next;
         return next;
     }
 
-    private Snapshot buildSnapshot(NodeRegistry registry, Map<Integer, String> endpoints) {
+    private Snapshot buildSnapshot(NodeRegistry registry, Map<Integer, String> endpoints, Map<Integer, Move> moves) {
         Map<Integer, MemberConfig> membersById = new TreeMap<>();
         endpoints.forEach((nodeId, endpoint) -> membersById.put(nodeId, new MemberConfig(nodeId, endpoint, true)));
         configured.forEach(member -> membersById.put(member.nodeId(), member));
         registry.nodes().forEach((nodeId, endpoint) -> {
             if (!endpoint.isEmpty()) {
                 membersById.put(nodeId, new MemberConfig(nodeId, endpoint, true));
+            } else if (registry.movesOf(nodeId) > 0) {
+                // The configured endpoint would replace the one at which the node must learn of its removal.
+                membersById.remove(nodeId);
+            }
+        });
+        moves.forEach((nodeId, move) -> {
+            if (move.count() > registry.movesOf(nodeId)) {
+                membersById.put(nodeId, new MemberConfig(nodeId, move.endpoint(), true));
             }
         });
         membersById.values().removeIf(member -> member.endpoint().isEmpty());
@@ -108,6 +153,6 @@ public final class ClusterNodes {
         List<MemberConfig> members = membersById.values().stream()
                 .filter(member -> !registry.isRemoved(member.nodeId()))
                 .toList();
-        return new Snapshot(registry, endpoints, members, peers);
+        return new Snapshot(registry, endpoints, moves, members, peers);
     }
 }

@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeAddressesDecoder;
+import io.grape.codecs.sbe.NodeEndpointDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.transport.MessageHandler;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Sends messages to peers and polls the bulk stream. Snapshot and shard chunks use the bulk stream so that they
  * cannot delay heartbeats.
  *
+ * <p>Messages do not carry the sender's address, so peers cannot tell a member from a copy that runs elsewhere. The link
+ * can therefore be {@linkplain #muteUntilReached muted} until a peer connects, which it does only at the member's endpoint.
+ *
  * <p>The ingress thread runs the agent. Any thread may send.
  */
 public final class PeerLink implements PeerSender, Agent {
@@ -32,18 +36,39 @@ public final class PeerLink implements PeerSender, Agent {
     private final NodeTransport transport;
     private final int maxLength;
     private final PeerDiscovery discovery;
+    private final EndpointAnnouncer announcer;
     private final NanoClock clock;
+    private volatile @Nullable Runnable onReached;
     private volatile @Nullable Thread ingressThread;
     private List<Peer> currentPeers = List.of();
+
+    /** Thrown by the next duty cycle, because Aeron only logs the exceptions of a message handler. */
+    private @Nullable RuntimeException failure;
+
     private ChunkHandler chunkHandler = (message, offset, length) -> true;
     private final MessageHandler onBulk = this::onBulk;
 
     /** @param maxLength maximum length of an inbound chunk in bytes */
-    public PeerLink(NodeTransport transport, int maxLength, PeerDiscovery discovery, NanoClock clock) {
+    public PeerLink(
+            NodeTransport transport,
+            int maxLength,
+            PeerDiscovery discovery,
+            EndpointAnnouncer announcer,
+            NanoClock clock) {
         this.transport = transport;
         this.maxLength = maxLength;
         this.discovery = discovery;
+        this.announcer = announcer;
         this.clock = clock;
+    }
+
+    /**
+     * Sends nothing except addresses until a peer connects to this node. Call before the agent starts.
+     *
+     * @param action runs on the ingress thread when that happens
+     */
+    public void muteUntilReached(Runnable action) {
+        onReached = action;
     }
 
     @Override
@@ -52,6 +77,9 @@ public final class PeerLink implements PeerSender, Agent {
         int templateId =
                 message.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                         & 0xFFFF;
+        if (onReached != null && templateId != NodeAddressesDecoder.TEMPLATE_ID) {
+            return false;
+        }
         SendOutcome outcome = isBulk(templateId)
                 ? transport.sendBulkToPeer(nodeId, message, offset, length)
                 : transport.sendToPeer(nodeId, message, offset, length);
@@ -89,11 +117,22 @@ public final class PeerLink implements PeerSender, Agent {
     @HotPath
     @SuppressWarnings("ReferenceEquality") // the list is cached, and equals would allocate iterators
     public int doWork() {
+        if (failure != null) {
+            throw failure;
+        }
         List<Peer> latestPeers = discovery.peers();
         if (latestPeers != currentPeers) {
             addNewPeers(latestPeers);
         }
-        return discovery.queryIfDue(this, clock.nanoTime()) + transport.pollBulk(onBulk, BULK_FRAGMENT_LIMIT);
+        Runnable action = onReached;
+        if (action != null && transport.isReachedByPeer()) {
+            action.run();
+            onReached = null;
+        }
+        long nowNs = clock.nanoTime();
+        return discovery.queryIfDue(this, nowNs)
+                + announcer.announceIfDue(nowNs, discovery.silentNodes())
+                + transport.pollBulk(onBulk, BULK_FRAGMENT_LIMIT);
     }
 
     /** Peers are only ever added, so that a removed node can still be notified of its removal. */
@@ -103,6 +142,7 @@ public final class PeerLink implements PeerSender, Agent {
                 transport.addPeer(peer);
             }
         }
+        discovery.members().forEach(member -> transport.connect(member.nodeId()));
         currentPeers = latestPeers;
     }
 
@@ -116,6 +156,14 @@ public final class PeerLink implements PeerSender, Agent {
                         & 0xFFFF;
         if (templateId == NodeAddressesDecoder.TEMPLATE_ID) {
             discovery.onMessage(this, message, offset);
+            return true;
+        }
+        if (templateId == NodeEndpointDecoder.TEMPLATE_ID) {
+            try {
+                announcer.onMessage(message, offset);
+            } catch (RuntimeException ex) {
+                failure = ex;
+            }
             return true;
         }
         return chunkHandler.onChunk(message, offset, length);

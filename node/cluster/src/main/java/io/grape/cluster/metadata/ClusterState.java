@@ -7,9 +7,11 @@ import io.grape.codecs.sbe.BootstrapClusterDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationCommandDecoder;
+import io.grape.codecs.sbe.NodeEndpointDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.codecs.sbe.RebalanceCommandDecoder;
 import io.grape.codecs.sbe.RegisterNodeDecoder;
+import io.grape.codecs.sbe.SetClusterUidDecoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardHash;
@@ -39,14 +41,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * placement, migrations and rebalance run.
  *
  * <pre>
- * Format version 6, little-endian.
+ * Format version 7, little-endian. Version 6 is written until the cluster has a UID.
  * offset  size  field         meaning
- *      0     4  version       6
+ *      0     4  version       6 or 7
  *      4     2  bootstrapped  1 once the bootstrap entry is applied
  *      6     2  initialGroups data groups at bootstrap, or 0 if a node may be configured with any number
  *      8     8  epoch         shard table epoch
  *     16     4  shardCount    S, a power of two
- *     20     *  nodes         see NodeRegistry
+ *     20     8  clusterUid    only in version 7
+ *      +     *  nodes         see NodeRegistry
  *      +     4  groupCount    number of groups
  *      +     *  groups        per group: int groupId, int memberCount, int nodeId per member
  *      +   2*S  owners        owning group of each shard
@@ -59,7 +62,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Modified only by the apply agent. The router that it updates may be read from any thread.
  */
 public final class ClusterState implements GroupCommands {
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
+    private static final int VERSION_WITHOUT_UID = 6;
     private static final int INITIAL_GROUPS_OFFSET = 6;
 
     private final ShardRouter router;
@@ -76,6 +80,7 @@ public final class ClusterState implements GroupCommands {
     private volatile long rebalanceHash = Arrays.hashCode(rebalance.encode());
     private volatile boolean bootstrapped;
     private int initialGroups;
+    private volatile long clusterUid;
     private volatile int commonFeatureVersion = FeatureVersion.UNKNOWN;
     private volatile NodeRegistry registry = NodeRegistry.EMPTY;
     /**
@@ -103,7 +108,13 @@ public final class ClusterState implements GroupCommands {
         return bootstrapped;
     }
 
-    /** Returns the nodes added or removed since bootstrap. Thread-safe. */
+    @Override
+    @HotPath
+    public long clusterUid() {
+        return clusterUid;
+    }
+
+    /** Returns the nodes added, moved or removed since bootstrap. Thread-safe. */
     public NodeRegistry registry() {
         return registry;
     }
@@ -238,6 +249,8 @@ public final class ClusterState implements GroupCommands {
 
     /** Makes a node the only member of the cluster. Its endpoint then comes from its configuration. */
     void retainOnly(int soleNodeId) {
+        // A recovery can lose points, so later backups must not displace those of the original cluster.
+        clusterUid = 0;
         registry = registry.without(soleNodeId);
         replicas.onNodeRejoined(soleNodeId);
         updateMetadataMembers(soleNodeId, true);
@@ -282,6 +295,18 @@ public final class ClusterState implements GroupCommands {
             onRegister(new RegisterNodeDecoder().wrapAndApplyHeader(payload, offset, header));
             return true;
         }
+        if (templateId == SetClusterUidDecoder.TEMPLATE_ID) {
+            if (clusterUid == 0) {
+                clusterUid = new SetClusterUidDecoder()
+                        .wrapAndApplyHeader(payload, offset, header)
+                        .clusterUid();
+            }
+            return true;
+        }
+        if (templateId == NodeEndpointDecoder.TEMPLATE_ID) {
+            onMove(new NodeEndpointDecoder().wrapAndApplyHeader(payload, offset, header));
+            return true;
+        }
         if (templateId == RebalanceCommandDecoder.TEMPLATE_ID) {
             onRebalance(new RebalanceCommandDecoder().wrapAndApplyHeader(payload, offset, header));
             rebalanceHash = Arrays.hashCode(rebalance.encode());
@@ -305,6 +330,13 @@ public final class ClusterState implements GroupCommands {
                 changeNode(nodeId, endpoint, false);
             }
             updateCommonFeatureVersion();
+        }
+    }
+
+    private void onMove(NodeEndpointDecoder node) {
+        int nodeId = node.nodeId();
+        if (table.isMember(HostedGroups.METADATA, nodeId) && node.moves() > registry.movesOf(nodeId)) {
+            registry = registry.withMove(nodeId, node.endpoint(), node.moves());
         }
     }
 
@@ -423,11 +455,16 @@ public final class ClusterState implements GroupCommands {
     public byte[] save() {
         ShardTable saved = table;
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024);
-        int position = putInt(out, 0, VERSION);
+        boolean hasUid = clusterUid != 0;
+        int position = putInt(out, 0, hasUid ? VERSION : VERSION_WITHOUT_UID);
         position = putInt(out, position, initialGroups << Short.SIZE | (bootstrapped ? 1 : 0));
         out.putLong(position, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
         position = putInt(out, position + Long.BYTES, saved.shardCount());
-        position = registry.encode(out, position);
+        if (hasUid) {
+            out.putLong(position, clusterUid, ByteOrder.LITTLE_ENDIAN);
+            position += Long.BYTES;
+        }
+        position = registry.encode(out, position, hasUid);
         position = putInt(out, position, saved.groups().size());
         for (ShardGroup group : saved.groups()) {
             position = putInt(out, position, group.groupId());
@@ -487,10 +524,10 @@ public final class ClusterState implements GroupCommands {
     }
 
     /**
-     * Decodes the output of {@link #save} for a recovery. The recovered groups never start from an empty log, so the
+     * Decodes the output of {@link #save} for a recovery or an inspection. The recovered groups never start from an empty log, so the
      * nodes of the new cluster need not know the initial number of groups.
      */
-    static ClusterState recover(byte[] saved) {
+    public static ClusterState recover(byte[] saved) {
         ClusterState cluster = new ClusterState(new ShardRouter(decodeShardTable(saved)));
         cluster.load(ByteBuffer.wrap(saved.clone())
                 .putShort(INITIAL_GROUPS_OFFSET, (short) 0)
@@ -504,7 +541,9 @@ public final class ClusterState implements GroupCommands {
         in.position(2 * Integer.BYTES);
         long epoch = in.getLong();
         int shardCount = in.getInt();
-        NodeRegistry.decode(in);
+        boolean hasUid = in.getInt(0) == VERSION;
+        in.position(in.position() + (hasUid ? Long.BYTES : 0));
+        NodeRegistry.decode(in, hasUid);
         return readTable(in, epoch, shardCount);
     }
 
@@ -512,7 +551,7 @@ public final class ClusterState implements GroupCommands {
     public void load(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         int version = in.getInt();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_WITHOUT_UID) {
             throw new IllegalArgumentException(
                     "unsupported cluster state version " + version + ", expected " + VERSION);
         }
@@ -522,7 +561,8 @@ public final class ClusterState implements GroupCommands {
         int shardCount = in.getInt();
         checkInitialTable(shardCount, savedInitialGroups);
         initialGroups = savedInitialGroups;
-        NodeRegistry savedRegistry = NodeRegistry.decode(in);
+        clusterUid = version == VERSION ? in.getLong() : 0;
+        NodeRegistry savedRegistry = NodeRegistry.decode(in, version == VERSION);
         install(readTable(in, epoch, shardCount));
         int rebalanceLength = in.getInt();
         rebalance.decode(new UnsafeBuffer(state), in.position(), rebalanceLength);
@@ -566,7 +606,8 @@ public final class ClusterState implements GroupCommands {
     public long hash() {
         return ((table.hashCode() * 31L + migrationsHash) * 31 + rebalanceHash) * 31
                 + (bootstrapped ? 1 : 0)
-                + registry.hashCode() * 0x9E37_79B9L
+                + clusterUid
+                + registry.stateHash() * 0x9E37_79B9L
                 + replicas.hash() * 0x85EB_CA6BL;
     }
 }

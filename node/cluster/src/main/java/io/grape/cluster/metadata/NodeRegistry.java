@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The nodes added to or removed from the cluster since bootstrap. The initial members are listed in every node's
+ * The nodes added, moved or removed since bootstrap. The other initial members are listed in every node's
  * configuration instead. Immutable.
  *
  * <pre>
@@ -20,16 +20,21 @@ import org.agrona.MutableDirectBuffer;
  * int nodeId, int endpointLength (0 for a removed node), UTF-8 endpoint
  * then int count, and for each spec in id order: int nodeId, double weight, int zoneLength, UTF-8 zone
  * then int count, and for each report in id order: int nodeId, int featureVersion
+ * then, from version 7 of ClusterState, int count, and for each moved node in id order: int nodeId, int moves
  * </pre>
  *
- * @param nodes the endpoint of each added node, or an empty string for a removed node
+ * @param nodes the endpoint of each added or moved node, or an empty string for a removed node
  * @param specs the zone and weight of each member that has registered them, including initial members
  * @param featureVersions the highest feature version that each node last reported to support
+ * @param moves how often each node has changed its endpoint, if it has
  */
 public record NodeRegistry(
-        Map<Integer, String> nodes, Map<Integer, NodeSpec> specs, Map<Integer, Integer> featureVersions) {
+        Map<Integer, String> nodes,
+        Map<Integer, NodeSpec> specs,
+        Map<Integer, Integer> featureVersions,
+        Map<Integer, Integer> moves) {
     /** The registry of a cluster whose membership has never changed. */
-    public static final NodeRegistry EMPTY = new NodeRegistry(Map.of(), Map.of(), Map.of());
+    public static final NodeRegistry EMPTY = new NodeRegistry(Map.of(), Map.of(), Map.of(), Map.of());
 
     /** The endpoint value that marks a removed node. */
     private static final String REMOVED = "";
@@ -39,6 +44,7 @@ public record NodeRegistry(
         nodes = Collections.unmodifiableMap(new TreeMap<>(nodes));
         specs = Map.copyOf(specs);
         featureVersions = Map.copyOf(featureVersions);
+        moves = Map.copyOf(moves);
     }
 
     /** Returns a node's zone and weight. */
@@ -51,15 +57,33 @@ public record NodeRegistry(
         return featureVersions.getOrDefault(nodeId, FeatureVersion.UNKNOWN);
     }
 
+    /** Returns how often a node has changed its endpoint. */
+    public int movesOf(int nodeId) {
+        return moves.getOrDefault(nodeId, 0);
+    }
+
+    NodeRegistry withMove(int nodeId, String endpoint, int count) {
+        Map<Integer, Integer> updated = new TreeMap<>(moves);
+        updated.put(nodeId, count);
+        return new NodeRegistry(with(nodeId, endpoint).nodes, specs, featureVersions, updated);
+    }
+
+    /** Replicas compare this hash, so without moves it is the same as in release 0.2.0. */
+    int stateHash() {
+        return ((moves.hashCode() * 31 + nodes.hashCode()) * 31 + specs.hashCode()) * 31 + featureVersions.hashCode();
+    }
+
     NodeRegistry withFeatureVersion(int nodeId, int version) {
         Map<Integer, Integer> updated = new TreeMap<>(featureVersions);
         updated.put(nodeId, version);
-        return version == featureVersion(nodeId) ? this : new NodeRegistry(nodes, specs, updated);
+        return version == featureVersion(nodeId) ? this : new NodeRegistry(nodes, specs, updated, moves);
     }
 
     NodeRegistry with(NodeSpec spec) {
         Map<Integer, NodeSpec> updated = new TreeMap<>(specs);
-        return spec.equals(updated.put(spec.nodeId(), spec)) ? this : new NodeRegistry(nodes, updated, featureVersions);
+        return spec.equals(updated.put(spec.nodeId(), spec))
+                ? this
+                : new NodeRegistry(nodes, updated, featureVersions, moves);
     }
 
     /** Returns whether the node was added and not removed since. */
@@ -92,17 +116,17 @@ public record NodeRegistry(
     NodeRegistry with(int nodeId, String endpoint) {
         Map<Integer, String> updated = new TreeMap<>(nodes);
         updated.put(nodeId, endpoint);
-        return new NodeRegistry(updated, specs, featureVersions);
+        return new NodeRegistry(updated, specs, featureVersions, moves);
     }
 
     /** Returns the registry without any record of the node, as if it were an initial member. */
     NodeRegistry without(int nodeId) {
         Map<Integer, String> updated = new TreeMap<>(nodes);
         updated.remove(nodeId);
-        return new NodeRegistry(updated, specs, featureVersions);
+        return new NodeRegistry(updated, specs, featureVersions, moves);
     }
 
-    int encode(MutableDirectBuffer out, int offset) {
+    int encode(MutableDirectBuffer out, int offset, boolean hasMoves) {
         int position = offset;
         out.putInt(position, nodes.size(), ByteOrder.LITTLE_ENDIAN);
         position += Integer.BYTES;
@@ -119,18 +143,23 @@ public record NodeRegistry(
             position += Integer.BYTES + Double.BYTES;
             position += out.putStringUtf8(position, spec.zone(), ByteOrder.LITTLE_ENDIAN);
         }
-        out.putInt(position, featureVersions.size(), ByteOrder.LITTLE_ENDIAN);
-        position += Integer.BYTES;
-        for (Map.Entry<Integer, Integer> report : new TreeMap<>(featureVersions).entrySet()) {
-            out.putInt(position, report.getKey(), ByteOrder.LITTLE_ENDIAN);
-            out.putInt(position + Integer.BYTES, report.getValue(), ByteOrder.LITTLE_ENDIAN);
+        position = putMap(out, position, featureVersions);
+        return hasMoves ? putMap(out, position, moves) : position;
+    }
+
+    private static int putMap(MutableDirectBuffer out, int offset, Map<Integer, Integer> values) {
+        out.putInt(offset, values.size(), ByteOrder.LITTLE_ENDIAN);
+        int position = offset + Integer.BYTES;
+        for (Map.Entry<Integer, Integer> entry : new TreeMap<>(values).entrySet()) {
+            out.putInt(position, entry.getKey(), ByteOrder.LITTLE_ENDIAN);
+            out.putInt(position + Integer.BYTES, entry.getValue(), ByteOrder.LITTLE_ENDIAN);
             position += 2 * Integer.BYTES;
         }
         return position;
     }
 
     /** Decodes the output of {@link #encode} from a little-endian buffer. */
-    static NodeRegistry decode(ByteBuffer in) {
+    static NodeRegistry decode(ByteBuffer in, boolean hasMoves) {
         Map<Integer, String> nodes = new TreeMap<>();
         int count = in.getInt();
         for (int i = 0; i < count; i++) {
@@ -141,11 +170,16 @@ public record NodeRegistry(
             NodeSpec spec = new NodeSpec(in.getInt(), in.getDouble(), readString(in));
             specs.put(spec.nodeId(), spec);
         }
-        Map<Integer, Integer> featureVersions = new TreeMap<>();
+        Map<Integer, Integer> featureVersions = readMap(in);
+        return new NodeRegistry(nodes, specs, featureVersions, hasMoves ? readMap(in) : Map.of());
+    }
+
+    private static Map<Integer, Integer> readMap(ByteBuffer in) {
+        Map<Integer, Integer> values = new TreeMap<>();
         for (int remaining = in.getInt(); remaining > 0; remaining--) {
-            featureVersions.put(in.getInt(), in.getInt());
+            values.put(in.getInt(), in.getInt());
         }
-        return new NodeRegistry(nodes, specs, featureVersions);
+        return values;
     }
 
     private static String readString(ByteBuffer in) {

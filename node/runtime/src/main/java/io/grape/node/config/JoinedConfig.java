@@ -46,7 +46,11 @@ public final class JoinedConfig {
             }
         }
         cluster.put("members", ConfigKeys.members(members));
-        StringBuilder yaml = new StringBuilder("node: {id: " + nodeId + "}\n");
+        return "node: {id: " + nodeId + "}\n" + toYaml(sections);
+    }
+
+    private static String toYaml(Map<String, Map<String, @Nullable Object>> sections) {
+        StringBuilder yaml = new StringBuilder();
         sections.forEach((name, keys) -> yaml.append(name)
                 .append(": ")
                 .append(ConfigPrinter.formatValue(keys))
@@ -62,6 +66,21 @@ public final class JoinedConfig {
     /** Durably saves the output of {@link #format} in an existing data directory. */
     public static void save(Path dataDirectory, String yaml) throws IOException {
         DurableFile.replace(dataDirectory, FILE, StandardCharsets.UTF_8.encode(yaml));
+    }
+
+    /** Durably changes a member's endpoint in the saved configuration. */
+    public static void changeEndpoint(Path dataDirectory, String from, String to) throws IOException {
+        var sections = new TreeMap<>(NodeConfigFile.sections(Files.readString(dataDirectory.resolve(FILE)), Map.of()));
+        // The file may still list a node at the new endpoint that has since moved or been removed.
+        Map<String, String> replacements = Map.of(from, to, to, "");
+        List<MemberConfig> members = NodeConfigFile.single(dataDirectory, from, Map.of()).members().stream()
+                .map(member -> new MemberConfig(
+                        member.nodeId(),
+                        replacements.getOrDefault(member.endpoint(), member.endpoint()),
+                        member.joining()))
+                .toList();
+        sections.computeIfAbsent("cluster", _ -> new HashMap<>()).put("members", ConfigKeys.members(members));
+        save(dataDirectory, toYaml(sections));
     }
 
     /** Adds the received keys to the node's own, which take precedence but must not contradict an assigned key. */

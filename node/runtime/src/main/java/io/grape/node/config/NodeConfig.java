@@ -105,7 +105,8 @@ public record NodeConfig(
                 .toList();
     }
 
-    private static void checkEndpoint(String endpoint) {
+    /** Throws a {@link GrapeException} with {@code INVALID_CONFIGURATION} unless a node can advertise the endpoint. */
+    public static void checkEndpoint(String endpoint) {
         if (endpoint.startsWith("0.0.0.0:") || endpoint.startsWith("[::]:")) {
             throw invalid("cluster.members: other machines cannot reach '" + endpoint
                     + "'; advertise a name or address of the node, and put the wildcard in aeron.bind");

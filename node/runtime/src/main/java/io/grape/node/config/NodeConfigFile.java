@@ -127,7 +127,7 @@ public final class NodeConfigFile {
                 .build(DEFAULT_ENDPOINT);
     }
 
-    private static Map<String, Map<String, @Nullable Object>> sections(String yaml, Map<String, String> environment) {
+    static Map<String, Map<String, @Nullable Object>> sections(String yaml, Map<String, String> environment) {
         Object tree = parseYaml(yaml, "the configuration");
         if (!(tree instanceof Map<?, ?> map)) {
             throw NodeConfig.invalid("the configuration must be a map with sections from " + ConfigKeys.sections());

@@ -56,6 +56,7 @@ final class StatusHandler implements ReadHandler {
                 .desiredReplicas(context.groups().metadata().state().commands().desiredReplicas(group.groupId()))
                 .activeFeatureVersion(group.state().featureVersion())
                 .supportedFeatureVersion(identity.featureVersion())
+                .clusterUid(context.groups().metadata().state().commands().clusterUid())
                 .syncPolicy(identity.syncPolicy())
                 .dataDirectory(isScoped ? "" : identity.dataDirectory())
                 .version(identity.version())

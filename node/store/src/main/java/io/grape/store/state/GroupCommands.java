@@ -155,6 +155,15 @@ public interface GroupCommands {
     /** Returns a hash of the state. */
     long hash();
 
+    /**
+     * Returns the cluster's random identifier, which backups record. It is 0 until the metadata group has assigned it, and
+     * in a data group. Thread-safe.
+     */
+    @HotPath
+    default long clusterUid() {
+        return 0;
+    }
+
     /** Returns the number of voters assigned to a data group, or 0 if this state does not record it. Thread-safe. */
     default int desiredReplicas(int groupId) {
         return 0;

@@ -3,6 +3,7 @@ package io.grape.cli.demo.cluster;
 import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.EndpointGuard;
 import io.grape.server.security.ServerKey;
 import io.grape.transport.FreePorts;
 import io.grape.transport.tls.DevelopmentCa;
@@ -101,6 +102,8 @@ public final class LocalCluster implements AutoCloseable {
         }
         NodeProcess process = new NodeProcess(nodeId, directory, command);
         Files.writeString(NodeProcess.configFile(directory), configuration(nodeId, process.dataDirectory()));
+        // A restarted cluster has new ports, which every member finds in its configuration.
+        EndpointGuard.release(process.dataDirectory());
         return process;
     }
 
