@@ -72,11 +72,13 @@ final class BackupCommand implements Runnable {
                     state,
                     String.format(
                             Locale.ROOT,
-                            "%s, %,d bytes (%,d added)",
+                            "%s, %,d bytes (%,d added), cluster %s",
                             summarize(manifest.collections()),
                             manifest.bytes(),
-                            manifest.addedBytes()));
+                            manifest.addedBytes(),
+                            manifest.clusterUid()));
             report.json
+                    .put("cluster", manifest.clusterUid())
                     .put("points", manifest.points())
                     .put("bytes", manifest.bytes())
                     .put("addedBytes", manifest.addedBytes())
@@ -157,13 +159,23 @@ final class BackupCommand implements Runnable {
                             names = "--keep",
                             required = true,
                             paramLabel = "N",
-                            description = "Number of latest complete backups to keep")
+                            description = "Number of latest complete backups to keep of each cluster")
                     int keep,
+            @Option(
+                            names = "--cluster",
+                            paramLabel = "UID",
+                            description = "Prune only this cluster, as listed; allows --keep 0")
+                    @Nullable
+                    String clusterUid,
             @Option(names = "--incomplete", description = "Also delete incomplete backups that may still be running")
                     boolean allIncomplete) {
-        location.rules().positive("--keep");
+        if (clusterUid == null) {
+            location.rules().positive("--keep");
+        } else {
+            location.rules().notNegative("--keep");
+        }
         try (BackupRepository repository = location.open()) {
-            BackupRepository.Pruned result = repository.prune(keep, allIncomplete);
+            BackupRepository.Pruned result = repository.prune(keep, allIncomplete, clusterUid);
             String outcome = result.blockedBy().isEmpty()
                     ? String.format(Locale.ROOT, "Freed %,d bytes", result.freedBytes())
                     : "Freed no space, because " + result.blockedBy()
@@ -211,7 +223,9 @@ final class BackupCommand implements Runnable {
                     boolean mayOverwrite) {
         location.rules().requires("--as", "--collection");
         try (BackupRepository repository = location.open()) {
-            Manifest manifest = repository.manifest(repository.select(id).getLast());
+            Manifest manifest = id == null
+                    ? repository.latest()
+                    : repository.manifest(repository.select(id).getLast());
             List<Manifest.Entry> entries =
                     collection == null ? manifest.collections() : List.of(manifest.select(collection, newName));
             try (GrapeClient client = options.connect()) {

@@ -16,6 +16,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -146,6 +147,29 @@ public final class BackupRepository implements AutoCloseable {
         return ids;
     }
 
+    /**
+     * Returns the latest complete backup.
+     *
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if there is none, or several clusters have backups here
+     */
+    public Manifest latest() {
+        List<String> complete = select(null);
+        Manifest latest = manifest(complete.getLast());
+        Map<String, List<String>> clusters = byCluster(complete);
+        if (latest.points() > 0 && !latest.clusterUid().equals(Manifest.UNKNOWN_CLUSTER)) {
+            // These are taken to be from the same cluster, before its upgrade.
+            clusters.remove(Manifest.UNKNOWN_CLUSTER);
+        }
+        if (clusters.size() > 1) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    location + " has backups of " + clusters.size() + " clusters, of which the latest are "
+                            + clusters.values().stream().map(List::getFirst).toList()
+                            + "; compare them with 'grape backup list', and choose one with --id");
+        }
+        return latest;
+    }
+
     /** Reads the manifest of a complete backup. A missing marker counts as corruption. */
     public Manifest manifest(String id) {
         if (!hasMarker(id)) {
@@ -175,29 +199,39 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Deletes all but the latest complete backups, incomplete ones that a complete one has superseded, and unused chunks.
-     * Deletes nothing if a chunk of a backup to keep is missing or, in a directory, corrupt.
+     * Deletes all but the latest complete backups of each cluster, incomplete ones that a complete one has superseded, and
+     * unused chunks. Deletes nothing if a chunk of a backup to keep is missing or, in a directory, corrupt.
      *
      * @param keep number of complete backups to keep, at least 1
      * @param allIncomplete whether to delete every incomplete backup, so that one that is running fails
      */
     public Pruned prune(int keep, boolean allIncomplete) {
-        Checks.range("number of backups to keep", keep, 1, Integer.MAX_VALUE);
+        return prune(keep, allIncomplete, null);
+    }
+
+    /**
+     * Like {@link #prune(int, boolean)}, but can be limited to one cluster.
+     *
+     * @param clusterUid the only cluster whose complete backups are deleted, in which case {@code keep} may be 0; or null
+     */
+    public Pruned prune(int keep, boolean allIncomplete, @Nullable String clusterUid) {
+        Checks.range("number of backups to keep", keep, clusterUid == null ? 1 : 0, Integer.MAX_VALUE);
         Listing listing = list();
         List<String> complete = listing.complete();
-        int firstKept = Math.max(0, complete.size() - keep);
+        List<String> expired = expired(complete, keep, clusterUid);
         Map<String, Long> chunks = chunkSizes();
         if (listing.incomplete().isEmpty()) {
             // Rejects a location that is mistyped, or whose manifests have not been copied yet.
             select(null);
         }
         Set<String> used = new HashSet<>();
-        for (String id : complete.subList(firstKept, complete.size())) {
+        for (String id :
+                complete.stream().filter(Predicate.not(expired::contains)).toList()) {
             Manifest kept = manifest(id);
             requireChunks(kept, chunk -> used.contains(chunk.key()) || isIntact(chunk, chunks));
             kept.chunks().forEach(chunk -> used.add(chunk.key()));
         }
-        List<String> deleted = new ArrayList<>(complete.subList(0, firstKept));
+        List<String> deleted = new ArrayList<>(expired);
         // A backup may have completed during the checks.
         list().incomplete().stream()
                 .filter(listing.incomplete()::contains)
@@ -228,6 +262,37 @@ public final class BackupRepository implements AutoCloseable {
                 deleted,
                 unused.stream().mapToLong(key -> chunks.getOrDefault(key, 0L)).sum(),
                 List.of());
+    }
+
+    private List<String> expired(List<String> complete, int keep, @Nullable String clusterUid) {
+        Map<String, List<String>> clusters = byCluster(complete);
+        if (clusterUid != null && !clusters.containsKey(clusterUid)) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    location + " has no backup of cluster '" + clusterUid + "'; use one of " + clusters.keySet());
+        }
+        return clusters.entrySet().stream()
+                .filter(cluster -> clusterUid == null || cluster.getKey().equals(clusterUid))
+                .flatMap(cluster -> cluster.getValue().stream().skip(keep))
+                .sorted()
+                .toList();
+    }
+
+    /** Groups backups by cluster, newest first. One whose manifest is corrupt expires with the backups that follow it. */
+    private Map<String, List<String>> byCluster(List<String> complete) {
+        Map<String, List<String>> clusters = new LinkedHashMap<>();
+        String clusterUid = Manifest.UNKNOWN_CLUSTER;
+        for (String id : complete.reversed()) {
+            try {
+                clusterUid = ManifestCodec.decode(id, get(key(id, MANIFEST))).clusterUid();
+            } catch (GrapeException failure) {
+                if (failure.code() != ErrorCode.DATA_CORRUPT) {
+                    throw failure;
+                }
+            }
+            clusters.computeIfAbsent(clusterUid, _ -> new ArrayList<>()).add(id);
+        }
+        return clusters;
     }
 
     /** Marks the start of a backup and returns its id, which sorts last even if the clock has been set back. */

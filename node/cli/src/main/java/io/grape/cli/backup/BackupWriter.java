@@ -1,12 +1,15 @@
 package io.grape.cli.backup;
 
+import io.grape.client.ClusterStatus;
 import io.grape.client.CollectionInfo;
 import io.grape.client.EncodedRow;
 import io.grape.client.GrapeClient;
 import io.grape.client.RowTransfer;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +29,10 @@ public final class BackupWriter {
 
     /** Maximum number of passes that copy the collections created during the previous pass. */
     private static final int MAX_CATALOG_ROUNDS = 4;
+
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration UID_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration UID_POLL_INTERVAL = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
 
@@ -51,7 +59,7 @@ public final class BackupWriter {
     /**
      * Creates a backup that reflects every write acknowledged before this call.
      *
-     * @param isFull whether to copy everything instead of sharing chunks with the latest backup
+     * @param isFull whether to copy everything instead of sharing chunks with the cluster's latest backup
      * @throws GrapeException if the cluster or the storage fails; the backup then stays incomplete
      */
     public static Manifest create(GrapeClient client, BackupRepository repository, boolean isFull) {
@@ -61,26 +69,52 @@ public final class BackupWriter {
     static Manifest create(GrapeClient client, BackupRepository repository, boolean isFull, int chunkBytes) {
         // Fails for a key that is limited to some collections, whose backup would silently omit the others.
         client.status();
+        String clusterUid = awaitClusterUid(client);
         // The marker comes first, so that a concurrent prune keeps the chunks of the parent.
         String id = repository.begin(Instant.now());
-        List<Manifest.Entry> parent = isFull ? List.of() : latestCollections(repository);
-        Manifest manifest =
-                new BackupWriter(client, repository, id, chunkBytes, repository.chunkSizes()).copyAll(parent);
+        List<Manifest.Entry> parent = isFull ? List.of() : latestCollections(repository, clusterUid);
+        Manifest manifest = new BackupWriter(client, repository, id, chunkBytes, repository.chunkSizes())
+                .copyAll(clusterUid, parent);
         repository.commit(manifest);
         return manifest;
     }
 
-    private static List<Manifest.Entry> latestCollections(BackupRepository repository) {
-        List<String> complete = repository.list().complete();
+    /** A cluster receives its UID shortly after it is created or upgraded, unless a member is down. */
+    private static String awaitClusterUid(GrapeClient client) {
+        Optional<String> uid = client.admin().clusterUid();
+        if (uid.isEmpty() && !hasOlderNode(client)) {
+            // Waits for a leader.
+            client.listCollections();
+            long deadlineNs = System.nanoTime() + UID_TIMEOUT.toNanos();
+            while (uid.isEmpty() && System.nanoTime() - deadlineNs < 0) {
+                LockSupport.parkNanos(UID_POLL_INTERVAL.toNanos());
+                uid = client.admin().clusterUid();
+            }
+        }
+        return uid.orElse(Manifest.UNKNOWN_CLUSTER);
+    }
+
+    private static boolean hasOlderNode(GrapeClient client) {
+        return client.admin().withTimeout(STATUS_TIMEOUT).status().nodes().stream()
+                .map(ClusterStatus.Node::status)
+                .anyMatch(node -> node != null && node.supportedFeatureVersion() < FeatureVersion.RELEASE_0_3);
+    }
+
+    /** A backup without a UID qualifies, so that the first one after an upgrade is incremental too. */
+    private static List<Manifest.Entry> latestCollections(BackupRepository repository, String clusterUid) {
         try {
-            return complete.isEmpty()
-                    ? List.of()
-                    : repository.manifest(complete.getLast()).collections();
+            return repository.list().complete().reversed().stream()
+                    .map(repository::manifest)
+                    .filter(backup ->
+                            List.of(clusterUid, Manifest.UNKNOWN_CLUSTER).contains(backup.clusterUid()))
+                    .findFirst()
+                    .map(Manifest::collections)
+                    .orElse(List.of());
         } catch (GrapeException failure) {
             if (failure.code() != ErrorCode.DATA_CORRUPT) {
                 throw failure;
             }
-            LOG.warn("Copying everything, because the latest backup is corrupt: id={}", complete.getLast());
+            LOG.warn("Copying everything, because the latest backup is corrupt: {}", failure.getMessage());
             return List.of();
         }
     }
@@ -89,7 +123,7 @@ public final class BackupWriter {
      * Takes the definitions from a listing that follows the copy, so they describe every column in the rows except
      * dropped ones. Collections that are new in that listing are copied too, because they may have replaced others.
      */
-    private Manifest copyAll(List<Manifest.Entry> parent) {
+    private Manifest copyAll(String clusterUid, List<Manifest.Entry> parent) {
         Map<Integer, List<Manifest.Range>> copied = new HashMap<>();
         List<CollectionInfo> collections = listCollections();
         Set<String> initialNames = new HashSet<>();
@@ -121,7 +155,7 @@ public final class BackupWriter {
                 requireNewNames(collection, initialNames);
             }
         }
-        return new Manifest(id, List.copyOf(entries));
+        return new Manifest(id, clusterUid, List.copyOf(entries));
     }
 
     /** A collection that was created during the backup may be omitted only if no earlier name now refers to it. */
@@ -142,7 +176,7 @@ public final class BackupWriter {
                 .toList();
     }
 
-    /** The parent may come from another cluster. That is safe, because only digests decide what is shared. */
+    /** A parent without a UID may come from another cluster. That is safe, because only digests decide what is shared. */
     private static List<Manifest.Range> rangesOf(List<Manifest.Entry> parent, CollectionInfo collection) {
         return parent.stream()
                 .filter(entry -> entry.definition().id() == collection.id())

@@ -13,9 +13,13 @@ import org.jspecify.annotations.Nullable;
  * The contents of one backup. Immutable.
  *
  * @param id the backup's id, which sorts by the time of its start
+ * @param clusterUid the cluster that was backed up, or {@link #UNKNOWN_CLUSTER}
  * @param collections the collections that existed when it finished
  */
-public record Manifest(String id, List<Entry> collections) {
+public record Manifest(String id, String clusterUid, List<Entry> collections) {
+    /** Stands for the UID of a cluster in which a node, or the backup command, was of release 0.2.0. */
+    public static final String UNKNOWN_CLUSTER = "unknown";
+
     /**
      * One collection.
      *

@@ -29,7 +29,8 @@ final class ManifestCodec {
 
     static byte[] encode(Manifest manifest) {
         String json = Trees.toJson(
-                        Trees.object("collections", Trees.array(manifest.collections(), ManifestCodec::encodeEntry)))
+                        Trees.object("collections", Trees.array(manifest.collections(), ManifestCodec::encodeEntry))
+                                .put("cluster", manifest.clusterUid()))
                 + "\n";
         return ("grape-backup " + VERSION + " " + hexChecksum(json) + "\n" + json).getBytes(StandardCharsets.UTF_8);
     }
@@ -46,11 +47,11 @@ final class ManifestCodec {
             throw BackupRepository.corrupt("the manifest of backup " + id + " fails its checksum");
         }
         // The parser for requests limits the size of a document.
+        Input json = Input.of(JsonMapper.shared().readTree(file.group(3)));
         return new Manifest(
                 id,
-                Input.of(JsonMapper.shared().readTree(file.group(3)))
-                        .get("collections")
-                        .list(ManifestCodec::entry));
+                json.get("cluster").or(Manifest.UNKNOWN_CLUSTER, Input::string),
+                json.get("collections").list(ManifestCodec::entry));
     }
 
     private static String hexChecksum(String json) {

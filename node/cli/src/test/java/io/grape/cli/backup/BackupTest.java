@@ -31,6 +31,7 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.node.EmbeddedGrape;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
@@ -184,6 +185,42 @@ class BackupTest {
                         .sum())
                 .isEqualTo(last.bytes());
         assertRestores(last, "points");
+    }
+
+    @Test
+    void newEmptyClusterDisplacesNoBackupOfAnother(@TempDir Path data) throws IOException {
+        Path release020 = Path.of("src/test/resources/backup-v1");
+        try (Stream<Path> files = Files.walk(release020)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, directory.resolve(release020.relativize(file)));
+            }
+        }
+        String unidentified = repository().latest().id();
+        fill("points", 0, 20);
+        Manifest old = backUp();
+        assertThat(repository().latest().id()).isEqualTo(old.id());
+        Manifest empty;
+        try (EmbeddedGrape other = EmbeddedGrape.start(data)) {
+            empty = BackupWriter.create(other.client(), repository(), false);
+        }
+        try (EmbeddedGrape restarted = EmbeddedGrape.start(data)) {
+            assertThat(BackupWriter.create(restarted.client(), repository(), false)
+                            .clusterUid())
+                    .isEqualTo(empty.clusterUid())
+                    .isNotIn(old.clusterUid(), Manifest.UNKNOWN_CLUSTER);
+        }
+
+        assertThat(repository().prune(1, false).deleted()).contains(empty.id()).doesNotContain(old.id(), unidentified);
+
+        cli(ExitCode.OK, "verify", directory);
+        assertThat(cli(ExitCode.CONFIGURATION, "restore", directory)).contains(old.id(), "--id");
+        assertThat(backUp().addedBytes())
+                .as("based on its own cluster's backup")
+                .isZero();
+        cli(ExitCode.CONFIGURATION, "prune", directory, "--keep", 0, "--cluster", "mistyped");
+        assertThat(cli(ExitCode.OK, "prune", directory, "--keep", 0, "--cluster", "unknown"))
+                .contains(unidentified);
+        assertRestores(old, "points");
     }
 
     @Test
