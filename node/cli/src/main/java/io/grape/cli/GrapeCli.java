@@ -2,6 +2,8 @@ package io.grape.cli;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.WipedFounderCheck;
+import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.file.IoErrors;
 import io.grape.raft.core.BootstrapPolicy;
@@ -115,8 +117,9 @@ public final class GrapeCli implements Runnable {
 
     private static int serve(Path configuration, PrintWriter out, PrintWriter err) {
         try {
-            return NodeRunner.run(
-                    NodeConfigFile.load(configuration, System.getenv()), BootstrapPolicy.ALL_MEMBERS, out);
+            NodeConfig config = NodeConfigFile.load(configuration, System.getenv());
+            WipedFounderCheck.run(config);
+            return NodeRunner.run(config, BootstrapPolicy.ALL_MEMBERS, out);
         } catch (Exception ex) {
             return reportError(ex, err);
         }
