@@ -14,8 +14,11 @@ public final class FeatureVersion {
     /** Adds compaction on request and the import of stored rows, which restores a backup. */
     public static final int MAINTENANCE = 2;
 
+    /** Adds the log entries, messages and file formats of release 0.3. */
+    public static final int RELEASE_0_3 = 3;
+
     /** The highest version that this build supports. It also supports all earlier ones. */
-    public static final int LATEST = MAINTENANCE;
+    public static final int LATEST = RELEASE_0_3;
 
     private FeatureVersion() {}
 
