@@ -29,7 +29,7 @@ final class BlobLog {
     static final long NONE = -1;
     static final int MAX_OVERHEAD_BYTES = 24;
 
-    private static final int HEADER_WORDS = 2;
+    static final int HEADER_WORDS = 2;
 
     private final MappedArray words;
 
@@ -44,7 +44,7 @@ final class BlobLog {
     }
 
     @HotPath
-    private static long wordsFor(int length) {
+    static long wordsFor(int length) {
         return (long) HEADER_WORDS + Math.ceilDiv(length, Long.BYTES);
     }
 
@@ -160,7 +160,7 @@ final class BlobLog {
     }
 
     @HotPath
-    private static long checkWord(long position, long descriptor, int checksum) {
+    static long checkWord(long position, long descriptor, int checksum) {
         return RowHash.mix(RowHash.mix(RowHash.mix(position) ^ descriptor) ^ checksum) << Integer.SIZE
                 | Integer.toUnsignedLong(checksum);
     }

@@ -28,7 +28,7 @@ import org.agrona.BitUtil;
  * every few vectors. Single writer; readers must hold a pin.
  */
 public final class DenseVectors {
-    private static final long ABSENT = 0xAB5E_7713_C96D_24F1L;
+    static final long ABSENT = 0xAB5E_7713_C96D_24F1L;
     private static final int MIN_BULK_BYTES = 16 << 10;
     private static final int MAX_BUFFER_BYTES = 1 << 18;
 
@@ -150,7 +150,7 @@ public final class DenseVectors {
     }
 
     @HotPath
-    private static long checkWord(int row, int checksum) {
+    static long checkWord(int row, int checksum) {
         return (RowHash.ofVector(row, checksum) << Integer.SIZE & Long.MAX_VALUE) | Integer.toUnsignedLong(checksum);
     }
 

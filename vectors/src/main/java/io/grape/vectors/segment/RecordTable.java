@@ -106,9 +106,23 @@ public final class RecordTable {
     private long checkWord(int index, long address) {
         long hash = (index + 1L) * MULTIPLIER;
         for (int offset = 0; offset < checkOffset; offset += Long.BYTES) {
-            hash = (hash ^ AddressSpace.ALL.get(MappedArray.LONG, address + offset)) * MULTIPLIER;
-            hash ^= hash >>> Integer.SIZE;
+            hash = mix(hash, AddressSpace.ALL.get(MappedArray.LONG, address + offset));
         }
         return hash;
+    }
+
+    /** Verifies a copy of a record, whose last word is the check word. */
+    static boolean isValid(int index, long[] words) {
+        long hash = (index + 1L) * MULTIPLIER;
+        for (int i = 0; i < words.length - 1; i++) {
+            hash = mix(hash, words[i]);
+        }
+        return hash == words[words.length - 1];
+    }
+
+    @HotPath
+    private static long mix(long hash, long field) {
+        long product = (hash ^ field) * MULTIPLIER;
+        return product ^ (product >>> Integer.SIZE);
     }
 }
