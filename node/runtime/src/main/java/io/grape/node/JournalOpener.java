@@ -7,12 +7,17 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.platform.file.FileOps;
+import io.grape.platform.file.IoErrors;
+import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.raft.journal.JournalRebuild;
 import io.grape.raft.journal.JournalSet;
 import io.grape.raft.journal.PipelineLayout;
+import io.grape.raft.journal.SyncMark;
+import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.GroupPhase;
@@ -22,8 +27,13 @@ import io.grape.store.checkpoint.GroupCheckpoints;
 import io.grape.store.checkpoint.StoredCheckpoints;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.StateCodec;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +44,10 @@ import org.slf4j.LoggerFactory;
  * <p>Lost records are fetched from peers if the journal can be read past them. Otherwise the node's votes
  * and acknowledgements are unknown, and it may take part again only as a new member: the journals are
  * {@linkplain DataDirectory#markJournalLost set aside} and the leaders treat it like a node with an empty disk. Its
- * checkpoints contain only committed entries, so it keeps them. Thread-safe.
+ * checkpoints contain only committed entries, so it keeps them.
+ *
+ * <p>A journal with the only copy of a group is {@linkplain JournalRebuild rebuilt} if checkpoints cover the damage, and
+ * is otherwise left as it is. Thread-safe.
  */
 final class JournalOpener {
     private static final Logger LOG = LoggerFactory.getLogger(JournalOpener.class);
@@ -65,7 +78,7 @@ final class JournalOpener {
                     data.journal(),
                     new PipelineLayout(config.pipelineThreads()),
                     configs,
-                    hadPeers || config.members().size() > 1 ? this::openForRepair : Journal::open);
+                    journal -> open(journal, hadPeers || config.members().size() > 1));
             if (hadPeers && !data.isNewStorage() && journals.all().getFirst().recoveredBatches() == 0) {
                 journals.close();
                 throw corrupt(
@@ -76,6 +89,78 @@ final class JournalOpener {
         } catch (FaultException ex) {
             throw onFailure(ex);
         }
+    }
+
+    private Journal open(JournalConfig journalConfig, boolean hasPeers) {
+        try {
+            JournalRebuild.finish(journalConfig.directory());
+            Journal journal = openOrRebuild(journalConfig, hasPeers);
+            journal.keepSyncMark();
+            return journal;
+        } catch (IOException ex) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.IO_FAILURE,
+                    "cannot rebuild the journal in " + journalConfig.directory() + ": " + IoErrors.reason(ex),
+                    ex);
+        }
+    }
+
+    private Journal openOrRebuild(JournalConfig journal, boolean hasPeers) throws IOException {
+        List<Integer> groupIds = groupsOf(journal);
+        ReplicaView placement = savedPlacement();
+        Set<Integer> stored = Set.copyOf(groupIds);
+        IntPredicate isOnlyCopy = id -> !hasPeers || (stored.contains(id) && fewestVoters(id, placement) == 1);
+        if (hasPeers && groupIds.stream().noneMatch(isOnlyCopy::test)) {
+            return openForRepair(journal, 0);
+        }
+        // Release 0.2.0 kept no mark, and it may have been deleted with the segments.
+        boolean hadRecords =
+                !groupIds.isEmpty() && !data.isNewStorage() && savedMembers().isPresent();
+        long syncedPosition = SyncMark.read(journal.directory())
+                .map(SyncMark::position)
+                .orElse(hadRecords ? SegmentDescriptor.HEADER_LENGTH + 1L : 0);
+        LongFunction<Journal> opener =
+                end -> hasPeers ? openForRepair(journal, end) : Journal.open(journal, new PlatformFiles(), end);
+        try {
+            return opener.apply(syncedPosition);
+        } catch (FaultException damage) {
+            if (damage.code() != ErrorCode.DATA_CORRUPT) {
+                throw damage;
+            }
+            Optional<String> loss = JournalRebuild.tryRebuild(journal, groupIds, id -> cover(id, !isOnlyCopy.test(id)));
+            if (loss.isPresent()) {
+                throw new FaultException(
+                        damage.severity(),
+                        damage.code(),
+                        "the journal in " + journal.directory()
+                                + " is corrupt or incomplete and holds the only copy of a group: " + loss.get()
+                                + ". No records were changed",
+                        damage);
+            }
+            LOG.error(
+                    "Journal corruption detected; the journal was rebuilt and no write is lost. Check the disk: node={} directory={}",
+                    config.nodeId(),
+                    journal.directory());
+            return opener.apply(0);
+        }
+    }
+
+    private List<Integer> groupsOf(JournalConfig journal) throws IOException {
+        List<Integer> groupIds = new ArrayList<>();
+        for (int groupId : data.groupIds()) {
+            if (JournalSet.directoryOf(data.journal(), groupId).equals(journal.directory())) {
+                groupIds.add(groupId);
+            }
+        }
+        return groupIds;
+    }
+
+    private JournalRebuild.Cover cover(int groupId, boolean hasPeers) {
+        return checkpoint(groupId)
+                .map(saved ->
+                        new JournalRebuild.Cover(saved.index(), saved.manifest().term(), hasPeers))
+                .orElse(new JournalRebuild.Cover(0, 0, hasPeers));
     }
 
     /** If a failure shows that a journal is unusable and peers can replace it, has the next start set it aside. */
@@ -149,8 +234,9 @@ final class JournalOpener {
         return cluster.replicas();
     }
 
-    private Journal openForRepair(JournalConfig journalConfig) {
-        Journal journal = Journal.openForRepair(journalConfig, files, log -> requireOtherCopy(journalConfig, log));
+    private Journal openForRepair(JournalConfig journalConfig, long syncedPosition) {
+        Journal journal = Journal.openForRepair(
+                journalConfig, files, syncedPosition, log -> requireOtherCopy(journalConfig, log));
         for (FaultException corruption : journal.corruptions()) {
             LOG.error(
                     "Journal corruption detected; the replica cannot vote or lead until it is repaired from its peers."
@@ -170,8 +256,7 @@ final class JournalOpener {
         int groupId = log.groupId();
         if (data.groupIds().contains(groupId) && fewestVoters(groupId, savedPlacement()) == 1) {
             throw corrupt("the journal in " + journal.directory() + " is corrupt and holds the only copy of group "
-                    + groupId + ", so acknowledged writes may be lost. Locate the damage with 'grape journal verify',"
-                    + " and restore a backup. No records were changed");
+                    + groupId);
         }
     }
 

@@ -125,6 +125,7 @@ final class NodeBuilder {
     private final CheckpointResources checkpointResources;
     private @Nullable LocalReplicas localReplicas;
     private @Nullable Path driverDirectory;
+    private boolean isStarted;
 
     private NodeBuilder(
             NodeConfig config,
@@ -144,6 +145,7 @@ final class NodeBuilder {
         clusterIdentity.validate(config.nodeId());
         this.checkpointResources = register(checkpointResources());
         this.status = build();
+        isStarted = true;
     }
 
     /** Builds and starts the node. The caller must close {@code resources}, even if this method throws. */
@@ -174,7 +176,7 @@ final class NodeBuilder {
         CollectionStores stores = startStores(data, telemetry.budget());
         JournalSet journals = register(journalOpener(data).open(this::journalConfig));
         // Sync the journals just before they close, so that a clean shutdown is durable under every sync policy.
-        resources.push(journals::sync);
+        resources.push(() -> syncForShutdown(journals));
         SessionRegistry registry = new SessionRegistry(telemetry.requests(), AuditLog.create(clock));
         FileReplicaStorage storage = register(replicaStorage(data, stores, registry, journals.all()));
         LocalReplicas replicas = recoverReplicas(data, storage, registry, journals.all());
@@ -251,6 +253,11 @@ final class NodeBuilder {
     private Agent newUidProposer(NodeAssembly node) {
         long candidateUid = new SecureRandom().nextLong(1, Long.MAX_VALUE);
         return new ClusterUidProposer(node.groups().metadata(), candidateUid, Proposer.into(node.rings()), clock);
+    }
+
+    private void syncForShutdown(JournalSet journals) {
+        boolean isClean = isStarted && fatalHandler.failure() == null;
+        journals.all().forEach(isClean ? Journal::seal : Journal::sync);
     }
 
     private JournalSyncAgent newSyncAgent(Journal journal) {

@@ -87,7 +87,7 @@ class ReplicaLifecycleSystemTest {
     }
 
     @Test
-    void corruptJournalWithTheOnlyCopyIsLeftAsItIs() throws IOException {
+    void corruptJournalWithTheOnlyCopyIsRebuiltIfCheckpointsCoverIt() throws IOException {
         try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             load(client);
@@ -99,15 +99,6 @@ class ReplicaLifecycleSystemTest {
             appendEntry(config, GROUP, new byte[0]);
             Path segment = config.directory().resolve("00000000.journal");
             byte[] bytes = Files.readAllBytes(segment);
-            bytes[1_000] ^= 1;
-            Files.write(segment, bytes);
-            assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
-            // A higher replica count in the configuration creates no copies, so the journal is not set aside either.
-            nodes.setGroups(groups(3));
-            assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
-            assertThat(nodes.directoryOf(owner)).isDirectoryNotContaining("glob:**/damaged*");
-            nodes.setGroups(groups(1));
-
             bytes[1_000] ^= 1;
             Files.write(segment, bytes);
             nodes.start(owner);
@@ -137,6 +128,11 @@ class ReplicaLifecycleSystemTest {
             Files.write(segment, bytes);
 
             assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
+            // A higher replica count in the configuration creates no copies, so the journal is not set aside either.
+            nodes.setGroups(groups(3));
+            assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
+            assertThat(nodes.directoryOf(owner)).isDirectoryNotContaining("glob:**/damaged*");
+            assertThat(segment).hasBinaryContent(bytes);
         }
     }
 

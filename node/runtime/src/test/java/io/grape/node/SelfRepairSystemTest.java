@@ -234,7 +234,8 @@ class SelfRepairSystemTest {
 
     private static List<Path> files(int id, String part) throws IOException {
         try (Stream<Path> files = Files.walk(home(id).resolve(part))) {
-            return files.filter(Files::isRegularFile).toList();
+            return files.filter(file -> Files.isRegularFile(file) && !file.endsWith("synced"))
+                    .toList();
         }
     }
 

@@ -348,6 +348,13 @@ public final class GroupLog implements RaftLog {
         stageState(REPAIRED);
     }
 
+    /** Stages a record of the current state, which changes nothing. */
+    void restate() {
+        if (current.lastIndex > 0 && !current.underRepair) {
+            stageState(RecordDescriptor.INTACT);
+        }
+    }
+
     /**
      * Stages the full group state. It supersedes earlier records, so a later hard state needs a new record after it.
      */

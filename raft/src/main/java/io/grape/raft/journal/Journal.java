@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The write-ahead log of one pipeline, shared by all of its Raft groups.
@@ -41,6 +42,7 @@ public final class Journal implements AutoCloseable {
     private final SegmentTable segments;
     private final JournalRecovery.Tail recovered;
     private final boolean isForRepair;
+    private SyncMark.@Nullable Writer mark;
 
     private Journal(
             JournalConfig config,
@@ -71,7 +73,16 @@ public final class Journal implements AutoCloseable {
      *     INVALID_CONFIGURATION
      */
     public static Journal open(JournalConfig config, FileOps files) {
-        return open(config, files, new OpenMode(false, false, _ -> {}));
+        return open(config, files, 0);
+    }
+
+    /**
+     * Same as {@link #open(JournalConfig, FileOps)}, for a journal that is known to have reached a position.
+     *
+     * @param syncedPosition if the journal ends earlier, it is corrupt and is not truncated; see {@link SyncMark}
+     */
+    public static Journal open(JournalConfig config, FileOps files, long syncedPosition) {
+        return open(config, files, new OpenMode(false, false, syncedPosition, _ -> {}));
     }
 
     /**
@@ -86,17 +97,19 @@ public final class Journal implements AutoCloseable {
      *     region follows the last batch, so that the extent of acknowledged data is unknown
      */
     public static Journal openForRepair(JournalConfig config, FileOps files) {
-        return openForRepair(config, files, _ -> {});
+        return openForRepair(config, files, 0, _ -> {});
     }
 
     /**
      * Same as {@link #openForRepair(JournalConfig, FileOps)}, with a veto.
      *
+     * @param syncedPosition see {@link #open(JournalConfig, FileOps, long)}
      * @param checkRepairable if the journal is corrupt, receives each log under repair before that state is recorded, and
      *     throws to leave the records as they are
      */
-    public static Journal openForRepair(JournalConfig config, FileOps files, Consumer<GroupLog> checkRepairable) {
-        return open(config, files, new OpenMode(true, false, checkRepairable));
+    public static Journal openForRepair(
+            JournalConfig config, FileOps files, long syncedPosition, Consumer<GroupLog> checkRepairable) {
+        return open(config, files, new OpenMode(true, false, syncedPosition, checkRepairable));
     }
 
     /**
@@ -104,10 +117,14 @@ public final class Journal implements AutoCloseable {
      * background thread. For single-threaded callers such as the simulator.
      */
     public static Journal openThreadless(JournalConfig config, FileOps files) {
-        return open(config, files, new OpenMode(false, true, _ -> {}));
+        return open(config, files, new OpenMode(false, true, 0, _ -> {}));
     }
 
-    private record OpenMode(boolean tolerateCorruption, boolean isThreadless, Consumer<GroupLog> checkRepairable) {}
+    private record OpenMode(
+            boolean tolerateCorruption,
+            boolean isThreadless,
+            long syncedPosition,
+            Consumer<GroupLog> checkRepairable) {}
 
     private static Journal open(JournalConfig config, FileOps files, OpenMode mode) {
         SegmentPool.Settings settings = new SegmentPool.Settings(
@@ -119,7 +136,7 @@ public final class Journal implements AutoCloseable {
                 config.backEnd().newAppender().mapsWritable());
         SegmentDirectory directory = new SegmentDirectory(settings, files);
         try {
-            directory.load(new SaltedFrameFinder(), mode.tolerateCorruption());
+            directory.load(new SaltedFrameFinder(), mode.tolerateCorruption(), mode.syncedPosition() > 0);
             return open(config, files, settings, directory, mode);
         } catch (IOException e) {
             closeOnFailure(directory, e);
@@ -144,7 +161,8 @@ public final class Journal implements AutoCloseable {
         SegmentTable segments = new SegmentTable(config.segmentBytes());
         JournalWriter writer = new JournalWriter(config, segments, new IoFailureLatch());
         RecordReplay replay = new RecordReplay(writer);
-        JournalRecovery.Tail tail = new JournalRecovery(config, directory, replay, mode.tolerateCorruption()).recover();
+        JournalRecovery.Tail tail = new JournalRecovery(config, directory, replay, mode.tolerateCorruption())
+                .recover(mode.syncedPosition());
         for (GroupLog log : writer.groups()) {
             if (log.isUnderRepair() && !tail.corruptions().isEmpty()) {
                 mode.checkRepairable().accept(log);
@@ -333,6 +351,36 @@ public final class Journal implements AutoCloseable {
      */
     public void sync() {
         writer.sync();
+        if (mark != null) {
+            mark.write(writer.syncedPosition());
+        }
+    }
+
+    /** Maintains a {@link SyncMark} from now on. Needs the real file system. Call before the sync thread starts. */
+    public void keepSyncMark() {
+        mark = new SyncMark.Writer(config.directory(), recovered.journalSalt());
+        sync();
+    }
+
+    /**
+     * Stages the state of every group, unless that would take much of the batch. If earlier records are damaged later,
+     * these show that they did not hold the last entry of an idle group; see {@link JournalSalvage}.
+     */
+    public void restateGroups() {
+        writer.restateGroups();
+    }
+
+    /** Syncs, and {@linkplain #restateGroups restates the groups} for a clean shutdown. No other thread may be running. */
+    public void seal() {
+        sync();
+        if (!hasStaged()) {
+            restateGroups();
+            if (!willRollSegment()) {
+                flush();
+                // The mark stays behind this frame, whose loss is harmless.
+                writer.sync();
+            }
+        }
     }
 
     /** Returns the configuration. */
@@ -376,6 +424,9 @@ public final class Journal implements AutoCloseable {
             pool.close();
             while (segments.lastSequence() >= segments.firstSequence()) {
                 segments.removeFirst().close();
+            }
+            if (mark != null) {
+                mark.close();
             }
         } catch (IOException e) {
             throw new FaultException(

@@ -1,6 +1,7 @@
 package io.grape.raft.journal;
 
 import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.segment.AppendBackEnd;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
@@ -63,13 +64,19 @@ final class JournalRecovery {
         this.backEnd = config.backEnd().newAppender();
     }
 
-    /** Replays the journal, truncates a torn tail and makes the remainder durable. */
-    Tail recover() throws IOException {
+    /**
+     * Replays the journal, truncates a torn tail and makes the remainder durable.
+     *
+     * @param syncedPosition a position that the journal must reach
+     */
+    Tail recover(long syncedPosition) throws IOException {
         if (live.isEmpty()) {
+            requireEnd(0, syncedPosition);
             return new Tail(null, 0, 0, config.salt(), 0, 0, List.of());
         }
         JournalScan scan = new JournalScan(live, replay, tolerateCorruption);
         JournalScan.End end = scan.scan();
+        requireEnd(live.get(end.last()).header().basePosition() + end.offset(), syncedPosition);
         Segment last = live.get(end.last()).segment();
         if (end.tornBytes() > 0) {
             zeroTail(last, end.offset());
@@ -88,6 +95,17 @@ final class JournalRecovery {
                 ? last.length()
                 : end.offset();
         return new Tail(last, appendOffset, end.nextOrdinal(), journalSalt, end.frames(), end.tornBytes(), corruptions);
+    }
+
+    private void requireEnd(long end, long syncedPosition) {
+        if (end < syncedPosition) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.DATA_CORRUPT,
+                    "the journal in " + config.directory() + " ends at position " + end + ", but had reached at least "
+                            + syncedPosition + ": its last segment is corrupt or missing",
+                    null);
+        }
     }
 
     /**

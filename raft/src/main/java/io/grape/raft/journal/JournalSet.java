@@ -21,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.LangUtil;
 import org.slf4j.Logger;
@@ -71,7 +72,9 @@ public final class JournalSet implements AutoCloseable {
             delete(root.resolve(UNFINISHED));
             PipelineLayout stored = storedLayout(root);
             if (stored.count() < wanted.count()) {
-                boolean isNew = stored.dataPipelines() == 0 && segments(root).isEmpty();
+                boolean isNew = stored.dataPipelines() == 0
+                        && segments(root).isEmpty()
+                        && SyncMark.read(root).isEmpty();
                 JournalSet old = isNew ? new JournalSet(stored) : openAll(directories(root), configs, opener);
                 boolean isKept = false;
                 try {
@@ -119,6 +122,15 @@ public final class JournalSet implements AutoCloseable {
             }
         }
         return directories;
+    }
+
+    /** Returns the directory of the journal that holds a group's log. Neither it nor the root need exist. */
+    public static Path directoryOf(Path root, int groupId) throws IOException {
+        PipelineLayout layout = Files.isDirectory(root) ? storedLayout(root) : new PipelineLayout(0);
+        return layout.dataPipelines() == 0
+                ? root
+                : numbered(root.resolve(LAYOUT_PREFIX + layout.dataPipelines()), layout)
+                        .get(layout.pipelineOf(groupId));
     }
 
     /** Returns the assignment of groups to journals. */
@@ -212,12 +224,16 @@ public final class JournalSet implements AutoCloseable {
      * @throws FaultException DISK_SPACE, STORAGE_FULL or IO_FAILURE if the copy cannot be written
      */
     public static void export(GroupLog log, JournalConfig config, Path directory) {
-        JournalConfig target = JournalConfig.defaults(directory, config.nodeId(), config.pipelineId())
-                .withSizes(config.segmentBytes(), config.maxBatchBytes(), config.maxEntryBytes())
-                .withMinFreeAndSalt(config.minFreeBytes(), config.salt());
-        try (Journal journal = Journal.open(target)) {
+        try (Journal journal = Journal.open(relocate(config, directory))) {
             copy(log, journal);
         }
+    }
+
+    /** Returns the configuration for a copy of a journal. */
+    static JournalConfig relocate(JournalConfig config, Path directory) {
+        return JournalConfig.defaults(directory, config.nodeId(), config.pipelineId())
+                .withSizes(config.segmentBytes(), config.maxBatchBytes(), config.maxEntryBytes())
+                .withMinFreeAndSalt(config.minFreeBytes(), config.salt());
     }
 
     private static void copy(GroupLog source, Journal journal) {
@@ -228,19 +244,11 @@ public final class JournalSet implements AutoCloseable {
         }
         target.hardState(state.term, state.votedFor, 0);
         target.compactTo(state.markIndex, state.markTerm);
-        IncarnationTable nodes = source.incarnations();
-        for (int slot = 0; slot < nodes.count(); slot++) {
-            target.recordIncarnation(
-                    nodes.nodeId(slot), nodes.storageId(slot), nodes.incarnation(slot), nodes.state(slot));
-        }
+        copyIncarnations(source.incarnations(), target);
         LogEntry entry = new LogEntry();
         for (long index = source.firstIndex(); index <= source.lastIndex(); index++) {
             source.read(index, entry);
-            int length = entry.payload().capacity();
-            if (journal.remainingBatchBytes() < RecordDescriptor.align(RecordDescriptor.HEADER_LENGTH + length)) {
-                flush(journal);
-            }
-            target.append(index, source.termAt(index), entry.entryType(), entry.payload(), 0, length);
+            append(journal, target, source.termAt(index), entry.entryType(), entry.payload());
         }
         target.hardState(state.term, state.votedFor, state.commitIndex);
         flush(journal);
@@ -249,8 +257,24 @@ public final class JournalSet implements AutoCloseable {
         }
     }
 
+    static void copyIncarnations(IncarnationTable nodes, GroupLog target) {
+        for (int slot = 0; slot < nodes.count(); slot++) {
+            target.recordIncarnation(
+                    nodes.nodeId(slot), nodes.storageId(slot), nodes.incarnation(slot), nodes.state(slot));
+        }
+    }
+
+    /** Appends the next entry to a copy, after flushing the batch if it is full. */
+    static void append(Journal journal, GroupLog target, long term, short entryType, DirectBuffer payload) {
+        int length = payload.capacity();
+        if (journal.remainingBatchBytes() < RecordDescriptor.align(RecordDescriptor.HEADER_LENGTH + length)) {
+            flush(journal);
+        }
+        target.append(target.lastIndex() + 1, term, entryType, payload, 0, length);
+    }
+
     /** Syncs each batch, so that recovery can tell later corruption of the copy from a torn write. */
-    private static void flush(Journal journal) {
+    static void flush(Journal journal) {
         journal.flush();
         journal.sync();
     }
@@ -275,6 +299,7 @@ public final class JournalSet implements AutoCloseable {
         for (Path segment : segments(root)) {
             Files.delete(segment);
         }
+        Files.deleteIfExists(root.resolve(SyncMark.FILE));
         for (int smaller = 1; smaller < current; smaller++) {
             delete(root.resolve(LAYOUT_PREFIX + smaller));
         }
@@ -286,7 +311,7 @@ public final class JournalSet implements AutoCloseable {
                 .toList();
     }
 
-    private static List<Path> segments(Path directory) throws IOException {
+    static List<Path> segments(Path directory) throws IOException {
         return new PlatformFiles().list(directory, SegmentDescriptor.FILE_SUFFIX);
     }
 

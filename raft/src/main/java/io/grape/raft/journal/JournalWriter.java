@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class JournalWriter {
+    /** Restated groups may take 1/N of the free part of a batch. */
+    private static final int RESTATE_BATCH_DIVISOR = 8;
+
     private final JournalConfig config;
     private final SegmentTable segments;
     private final AppendBackEnd backEnd;
@@ -218,6 +221,15 @@ final class JournalWriter {
         isRollRequested = pool != null && pool.availability() != SegmentPool.Availability.DISK_FULL;
         if (isRollRequested && frame.records() == 0) {
             frame.stage(RecordDescriptor.FILLER, 0, 0, 0, HEADER_LENGTH);
+        }
+    }
+
+    /** See {@link Journal#restateGroups}. */
+    void restateGroups() {
+        if (groups.size() * align(GROUP_STATE_LENGTH) <= remainingEntryBytes() / RESTATE_BATCH_DIVISOR) {
+            for (GroupLog group : groups.values()) {
+                group.restate();
+            }
         }
     }
 

@@ -46,6 +46,7 @@ final class GroupSnapshots implements SnapshotStore {
     private boolean streaming;
     private long lastStreamedNs;
     private long lastCompactedCheckpoint;
+    private long lastRestatedCheckpoint;
 
     GroupSnapshots(
             Checkpointer checkpointer,
@@ -72,6 +73,7 @@ final class GroupSnapshots implements SnapshotStore {
         this.quarantine = quarantine;
         this.stepListener = stepListener;
         this.visible = checkpointer.newest();
+        this.lastRestatedCheckpoint = index();
         checkpointer.retainForStreaming(visible);
     }
 
@@ -106,6 +108,11 @@ final class GroupSnapshots implements SnapshotStore {
         // Recheck, because a concurrent checkpoint may already be deleting the files of the one just exposed.
         while (checkpointer.newest() != visible) {
             expose(checkpointer.newest());
+        }
+        if (hasCapacity && index() != lastRestatedCheckpoint && !journal.isForRepair()) {
+            // Without peers, only these records can show that damage to covered entries has lost nothing else.
+            lastRestatedCheckpoint = index();
+            journal.restateGroups();
         }
         if (hasCapacity && log.suspectThrough() >= log.firstIndex()) {
             return replaceSuspectEntries(group, log, nowNs);

@@ -64,12 +64,31 @@ public final class FrameReader {
 
     /** Returns whether an intact record follows the place of a batch header, which shows that a frame was written there. */
     public boolean hasFirstRecord(int frame) {
-        if (frame > limit - FRAME_OVERHEAD) {
+        return frame <= limit - FRAME_OVERHEAD && isRecord(frame + BATCH_HEADER_LENGTH);
+    }
+
+    /** Returns whether an intact record begins at the offset, whatever the state of its frame. */
+    public boolean isRecord(int offset) {
+        if (offset > limit - HEADER_LENGTH) {
             return false;
         }
-        int record = frame + BATCH_HEADER_LENGTH;
-        int length = RecordDescriptor.length(buffer, record);
-        return length >= HEADER_LENGTH && length <= limit - record && isIntact(record, length);
+        int length = RecordDescriptor.length(buffer, offset);
+        return length >= HEADER_LENGTH && length <= limit - offset && isIntact(offset, length);
+    }
+
+    /** Returns the offset of the next intact record other than a filler, or {@link #NULL_OFFSET}. */
+    public int nextRecord(int from) {
+        for (int offset = align(from); offset <= limit - HEADER_LENGTH; offset += ALIGNMENT) {
+            int type = RecordDescriptor.recordType(buffer, offset);
+            // Checked first, because a false length can make the checksum read megabytes.
+            boolean isPlausible = type >= RecordDescriptor.ENTRY
+                    && type <= RecordDescriptor.INCARNATION
+                    && buffer.getShort(offset + RecordDescriptor.RESERVED_OFFSET) == 0;
+            if (isPlausible && isRecord(offset)) {
+                return offset;
+            }
+        }
+        return NULL_OFFSET;
     }
 
     private boolean isPlausible(int offset) {

@@ -49,7 +49,7 @@ public final class Segment {
      * @param path file path, used in messages
      * @param file the open file, already at its full length
      */
-    static Segment open(Path path, JournalFile file, boolean writable, int lengthBytes) throws IOException {
+    public static Segment open(Path path, JournalFile file, boolean writable, int lengthBytes) throws IOException {
         ByteBuffer mapping = file.map(writable, lengthBytes);
         try {
             file.checkReadable(0, lengthBytes);

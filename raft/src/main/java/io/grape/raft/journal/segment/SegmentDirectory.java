@@ -72,17 +72,21 @@ public final class SegmentDirectory {
      *
      * @param frames searches files that have no valid header for frames
      * @param repairHeaders whether to reconstruct a corrupt header from the segment's frames
+     * @param hadSegments whether the journal is known not to be new, so that a file with a blank header may be in use
      * @throws FaultException DATA_CORRUPT if a header is corrupt and is not reconstructed, or a file has the wrong
      *     length
      * @throws GrapeException DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED or INVALID_CONFIGURATION
      */
-    public void load(FrameFinder frames, boolean repairHeaders) throws IOException {
+    public void load(FrameFinder frames, boolean repairHeaders, boolean hadSegments) throws IOException {
         files.createDirectories(settings.directory());
         for (Path path : files.list(settings.directory(), SegmentDescriptor.FILE_SUFFIX)) {
             nextFileNumber = Math.max(nextFileNumber, numberOf(path) + 1);
             open(path);
         }
         live.sort(Comparator.comparingLong(liveSegment -> liveSegment.header().sequence()));
+        if (hadSegments && live.isEmpty() && !headerless.isEmpty()) {
+            throw corrupt(headerless.getFirst().path(), "has a corrupt header", null);
+        }
         checkHeaderless(frames, repairHeaders);
         live.sort(Comparator.comparingLong(liveSegment -> liveSegment.header().sequence()));
         for (int i = 1; i < live.size(); i++) {
