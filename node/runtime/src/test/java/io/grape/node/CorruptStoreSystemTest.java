@@ -78,13 +78,13 @@ class CorruptStoreSystemTest {
     private void corrupt(int nodeId, String kind) throws IOException {
         Path nodeDirectory = nodes.directoryOf(nodeId);
         try (Stream<Path> files = Files.walk(nodeDirectory)) {
-            Path file = files.filter(Files::isRegularFile)
+            for (Path file : files.filter(Files::isRegularFile)
                     .filter(path -> path.toString().contains(kind))
-                    .max(java.util.Comparator.naturalOrder())
-                    .orElseThrow();
-            byte[] bytes = Files.readAllBytes(file);
-            bytes[3] ^= 4;
-            Files.write(file, bytes);
+                    .toList()) {
+                byte[] bytes = Files.readAllBytes(file);
+                bytes[3] ^= 4;
+                Files.write(file, bytes);
+            }
         }
     }
 

@@ -9,8 +9,10 @@ import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -30,12 +32,14 @@ import org.slf4j.LoggerFactory;
  * reference.
  *
  * <p>A manifest is written to a temporary file, synced and renamed, and then the directory is synced. The previous
- * manifest is deleted only afterwards, so a crash always leaves a valid one. Thread-safe.
+ * manifest is deleted only afterwards, so a crash always leaves a valid one. A published manifest also gets a copy,
+ * which is read if it is corrupt or missing. Thread-safe.
  */
 final class CheckpointDirectory {
     static final String SUFFIX = ".checkpoint";
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
+    static final String COPY_SUFFIX = ".copy";
     private static final String TEMPORARY_SUFFIX = ".next";
     private static final String CORRUPTION_MARKER_SUFFIX = ".damage";
     private static final Pattern STORE_NAME = Pattern.compile("(-?\\d{1,9})(?:([@~])(\\d{1,18}))?");
@@ -114,7 +118,8 @@ final class CheckpointDirectory {
     /** Returns the modification time of a manifest file. */
     long writtenAtMs(long index) {
         try {
-            return Files.getLastModifiedTime(path(index)).toMillis();
+            return Files.getLastModifiedTime(Files.exists(path(index)) ? path(index) : copyPath(path(index)))
+                    .toMillis();
         } catch (IOException ex) {
             throw ioFailure("cannot read the modification time of " + path(index), ex);
         }
@@ -123,13 +128,13 @@ final class CheckpointDirectory {
     /** Reads the manifests from newest to oldest until one is valid. */
     synchronized ScanResult scan() {
         FaultException corruption = null;
-        List<Path> paths = new ArrayList<>(list(SUFFIX));
+        List<Path> paths = new ArrayList<>(listManifests());
         Collections.reverse(paths);
         long highest = paths.isEmpty() ? 0 : indexOf(paths.getFirst());
         for (Path file : paths) {
             try {
                 requireNotMarkedCorrupt(file);
-                CheckpointManifest manifest = CheckpointManifest.decode(files.read(file), file);
+                CheckpointManifest manifest = readEitherCopy(file);
                 newestIndex = manifest.index();
                 return new ScanResult(manifest, corruption, highest);
             } catch (FaultException ex) {
@@ -146,6 +151,34 @@ final class CheckpointDirectory {
             }
         }
         return new ScanResult(null, corruption, highest);
+    }
+
+    private CheckpointManifest readEitherCopy(Path file) throws IOException {
+        Path copy = copyPath(file);
+        boolean usesCopy = list(COPY_SUFFIX).contains(copy)
+                && !isIntact(file)
+                && (isIntact(copy) || !list(SUFFIX).contains(file));
+        Path chosen = usesCopy ? copy : file;
+        return CheckpointManifest.decode(files.read(chosen), chosen);
+    }
+
+    private static Path copyPath(Path manifest) {
+        return manifest.resolveSibling(manifest.getFileName() + COPY_SUFFIX);
+    }
+
+    /** Lists the manifests by ascending index, including those of which only the copy exists. */
+    private List<Path> listManifests() {
+        Stream<Path> copied = list(SUFFIX + COPY_SUFFIX).stream()
+                .map(copy -> copy.resolveSibling(copy.getFileName().toString().replace(COPY_SUFFIX, "")));
+        return Stream.concat(list(SUFFIX).stream(), copied).distinct().sorted().toList();
+    }
+
+    private void deleteManifest(Path manifest) throws IOException {
+        for (Path file : List.of(copyPath(manifest), manifest)) {
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                files.delete(file);
+            }
+        }
     }
 
     /**
@@ -191,7 +224,7 @@ final class CheckpointDirectory {
     synchronized void markCorrupt(FaultException corruption) {
         corrupt = true;
         try {
-            for (Path file : list(SUFFIX)) {
+            for (Path file : listManifests()) {
                 files.write(
                         markerPath(file),
                         String.valueOf(corruption.getMessage()).getBytes(StandardCharsets.UTF_8));
@@ -211,8 +244,8 @@ final class CheckpointDirectory {
      */
     synchronized void discardAll(long index) {
         try {
-            for (Path file : list(SUFFIX)) {
-                files.delete(file);
+            for (Path file : listManifests()) {
+                deleteManifest(file);
             }
             files.syncDirectory(directory);
             for (Path file : list(SUFFIX + CORRUPTION_MARKER_SUFFIX)) {
@@ -265,14 +298,35 @@ final class CheckpointDirectory {
         }
         stage(manifest);
         publish(manifest);
+        writeCopy(manifest);
         return true;
     }
 
-    /** Rewrites the file of the latest manifest if it is corrupt or missing. A full disk leaves that to the next call. */
+    /** Writes in place, because a torn copy is ignored. {@link #rewriteIfCorrupt} retries after a failure. */
+    private void writeCopy(CheckpointManifest manifest) {
+        Path copy = copyPath(path(manifest.index()));
+        try {
+            files.write(copy, manifest.encode());
+            files.sync(copy);
+        } catch (IOException ex) {
+            LOG.warn("Cannot write the copy of a checkpoint, will retry: file={} error=\"{}\"", copy, ex.toString());
+        }
+    }
+
+    /** Rewrites the latest manifest or its copy if it is corrupt or missing. A full disk leaves that to the next call. */
     synchronized void rewriteIfCorrupt(CheckpointManifest manifest) {
-        if (corrupt || manifest.index() != newestIndex || isIntact(path(manifest.index()))) {
+        if (corrupt || manifest.index() != newestIndex) {
             return;
         }
+        Path file = path(manifest.index());
+        byte[] content = readIfIntact(file);
+        if (content != null) {
+            if (!Arrays.equals(content, readIfIntact(copyPath(file)))) {
+                writeCopy(CheckpointManifest.decode(content, file));
+            }
+            return;
+        }
+        LOG.error("Checkpoint corrupt, rewriting it. Check the disk: file={}", file);
         try {
             write(manifest);
         } catch (FaultException ex) {
@@ -283,15 +337,16 @@ final class CheckpointDirectory {
     }
 
     private boolean isIntact(Path manifest) {
+        return readIfIntact(manifest) != null;
+    }
+
+    private byte @Nullable [] readIfIntact(Path manifest) {
         try {
-            CheckpointManifest.verifyChecksum(files.read(manifest), manifest);
-            return true;
-        } catch (IOException | FaultException | VectorsException ex) {
-            LOG.error(
-                    "Checkpoint corrupt, rewriting it. Check the disk: file={} error=\"{}\"",
-                    manifest,
-                    ex.getMessage());
-            return false;
+            byte[] content = files.read(manifest);
+            CheckpointManifest.verifyChecksum(content, manifest);
+            return content;
+        } catch (IOException | FaultException | VectorsException unusable) {
+            return null;
         }
     }
 
@@ -306,9 +361,9 @@ final class CheckpointDirectory {
             return;
         }
         try {
-            for (Path file : list(SUFFIX)) {
+            for (Path file : listManifests()) {
                 if (indexOf(file) > index) {
-                    files.delete(file);
+                    deleteManifest(file);
                 }
             }
             files.syncDirectory(directory);
@@ -378,9 +433,9 @@ final class CheckpointDirectory {
         int nextCollectionId = StateCodec.nextCollectionId(current.state());
         int lastStagingId = StagingStores.lastId(current.state());
         try {
-            for (Path file : list(SUFFIX)) {
+            for (Path file : listManifests()) {
                 if (!file.equals(path(current.index()))) {
-                    files.delete(file);
+                    deleteManifest(file);
                 }
             }
             for (Path file : list(SUFFIX + CORRUPTION_MARKER_SUFFIX)) {
@@ -477,7 +532,7 @@ final class CheckpointDirectory {
      */
     private void removeOrphanedMarkers() throws IOException {
         Set<Path> validMarkers = new HashSet<>();
-        list(SUFFIX).forEach(manifest -> validMarkers.add(markerPath(manifest)));
+        listManifests().forEach(manifest -> validMarkers.add(markerPath(manifest)));
         for (Path file : list(SUFFIX + CORRUPTION_MARKER_SUFFIX)) {
             if (!validMarkers.contains(file)) {
                 files.delete(file);

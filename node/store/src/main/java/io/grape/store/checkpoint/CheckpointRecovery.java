@@ -77,8 +77,7 @@ final class CheckpointRecovery {
                     corruption.code(),
                     corruption.getMessage() + ". This node has no peers to recover from, and its log starts at entry "
                             + log.firstIndex()
-                            + ". Check the disk and restore a backup into a new node with 'grape backup restore'. "
-                            + "No files were changed",
+                            + ". Check the disk, and salvage the data or restore a backup. No files were changed",
                     corruption);
         }
         LOG.error(
@@ -115,6 +114,7 @@ final class CheckpointRecovery {
         Set<String> referenced = new HashSet<>();
         manifest.stores().forEach(store -> referenced.add(store.directoryName()));
         directory.removeUnreferenced(referenced, index);
+        directory.rewriteIfCorrupt(manifest);
         machine.load(manifest.index(), manifest.state(), id -> stores.getOrDefault(id, PlaceholderStore.INSTANCE));
         LOG.info(
                 "Checkpoint loaded: group={} index={} term={} collections={} points={}",

@@ -28,6 +28,7 @@ class CheckpointMaintenanceTest {
             byte[] otherVersion = intact.clone();
             otherVersion[8] ^= 1;
             Files.write(manifest, otherVersion);
+            Files.write(Path.of(manifest + ".copy"), otherVersion);
             assertThat(StoredCheckpoints.newest(files)).isEmpty();
 
             checkpoints.scrubManifest();

@@ -39,21 +39,21 @@ class CorruptionRepairScenario {
         MANIFEST_BIT {
             @Override
             void inject(Path node) throws IOException {
-                Path manifest = newest(node.resolve("checkpoints"), ".checkpoint");
+                Path manifest = manifestWithoutCopy(node);
                 flipBit(manifest, Files.size(manifest) / 2);
             }
         },
         MANIFEST_TRUNCATED {
             @Override
             void inject(Path node) throws IOException {
-                Path manifest = newest(node.resolve("checkpoints"), ".checkpoint");
+                Path manifest = manifestWithoutCopy(node);
                 Files.write(manifest, new byte[7]);
             }
         },
         MANIFEST_UNREADABLE {
             @Override
             void inject(Path node) throws IOException {
-                Path manifest = newest(node.resolve("checkpoints"), ".checkpoint");
+                Path manifest = manifestWithoutCopy(node);
                 Files.delete(manifest);
                 // Address 0 is never mapped, so reading it fails with EIO like a bad disk block.
                 Files.createSymbolicLink(manifest, Path.of("/proc/self/mem"));
@@ -62,7 +62,7 @@ class CorruptionRepairScenario {
         MANIFEST_MISSING {
             @Override
             void inject(Path node) throws IOException {
-                Files.delete(newest(node.resolve("checkpoints"), ".checkpoint"));
+                Files.delete(manifestWithoutCopy(node));
             }
         },
         SEGMENT_HEADER {
@@ -97,6 +97,12 @@ class CorruptionRepairScenario {
         };
 
         abstract void inject(Path node) throws IOException;
+    }
+
+    private static Path manifestWithoutCopy(Path node) throws IOException {
+        Path manifest = newest(node.resolve("checkpoints"), ".checkpoint");
+        Files.deleteIfExists(Path.of(manifest + ".copy"));
+        return manifest;
     }
 
     private static Path newest(Path root, String suffix) throws IOException {

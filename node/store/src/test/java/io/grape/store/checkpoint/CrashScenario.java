@@ -175,7 +175,9 @@ class CrashScenario {
             cluster.stop(1);
         }
         try (Stream<Path> paths = Files.list(directory.resolve("n1").resolve("checkpoints"))) {
-            return paths.findFirst().orElseThrow();
+            Path manifest = paths.sorted().findFirst().orElseThrow();
+            Files.delete(Path.of(manifest + ".copy"));
+            return manifest;
         }
     }
 

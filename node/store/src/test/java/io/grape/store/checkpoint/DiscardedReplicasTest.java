@@ -66,6 +66,7 @@ class DiscardedReplicasTest {
             byte[] bytes = Files.readAllBytes(manifest);
             bytes[bytes.length / 2] ^= 1;
             Files.write(manifest, bytes);
+            Files.write(Path.of(manifest + ".copy"), bytes);
         }
     }
 }
