@@ -2,7 +2,7 @@ package io.grape.cli;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.checkpoint.CheckpointCopier;
+import io.grape.store.checkpoint.StoredCheckpoints;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,7 +32,7 @@ final class CheckpointCommand implements Runnable {
             description = "Verifies the checksum of every block. Exits with 1 if any block is corrupt.")
     int verify(@Parameters(paramLabel = "PATH", description = "Node data directory") Path path) {
         try {
-            List<CheckpointCopier.Summary> summaries = CheckpointCopier.verify(path);
+            List<StoredCheckpoints.Summary> summaries = StoredCheckpoints.verify(path);
             spec.commandLine().getOut().println("OK: " + summarize(summaries));
             return ExitCode.OK;
         } catch (FaultException ex) {
@@ -45,11 +45,11 @@ final class CheckpointCommand implements Runnable {
     }
 
     /** Formats totals across groups. Every data group stores every collection, so collection counts are not summed. */
-    static String summarize(List<CheckpointCopier.Summary> groups) {
+    static String summarize(List<StoredCheckpoints.Summary> groups) {
         int collections = 0;
         long points = 0;
         long bytes = 0;
-        for (CheckpointCopier.Summary group : groups) {
+        for (StoredCheckpoints.Summary group : groups) {
             collections = Math.max(collections, group.collections());
             points += group.points();
             bytes += group.bytes();

@@ -55,7 +55,11 @@ final class HelpExamples {
                     List.of(
                             "grape backup restore /backup/grape",
                             "grape backup restore /backup/grape --collection films --as old-films")),
-            Map.entry("grape recover", List.of("grape recover /var/lib/grape.old --data /var/lib/grape --node 1")),
+            Map.entry(
+                    "grape recover",
+                    List.of(
+                            "grape recover grape-data --data grape-data.recovered",
+                            "grape recover /var/lib/grape.old --data /var/lib/grape --node 1")),
             Map.entry("grape keys add", List.of("grape keys add reader --role read --file keys.yaml > reader.key")),
             Map.entry("grape keys list", List.of("grape keys list --file keys.yaml --json")),
             Map.entry("grape keys remove", List.of("grape keys remove reader --file keys.yaml")),

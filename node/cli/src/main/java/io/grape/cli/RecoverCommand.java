@@ -1,34 +1,37 @@
 package io.grape.cli;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.cluster.metadata.ClusterRecovery;
+import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.DataDirectory;
-import io.grape.store.checkpoint.CheckpointCopier;
+import io.grape.node.config.JoinedConfig;
+import io.grape.shards.ShardTable;
+import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code grape recover}: turns a surviving node into a new cluster after a permanent loss of quorum. */
+/** {@code grape recover}: turns a damaged node, or the survivor of a permanent loss of quorum, into a new cluster. */
 @Command(
         name = "recover",
         mixinStandardHelpOptions = true,
         description = {
-            "Forms a new cluster from one node after a permanent loss of quorum.",
-            "Copies the node's latest checkpoints, so stop it cleanly first. It must host every group. Writes that it had not applied are lost."
+            "Salvages a stopped node into a new single-node cluster, after damage or a permanent loss of quorum.",
+            "Copies every point that can be verified. Exits with 1 if the new directory is usable but may lack data."
         })
 final class RecoverCommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "Data directory of the surviving node; not modified")
+    @Parameters(index = "0", paramLabel = "PATH", description = "Data directory of the stopped node; not modified")
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path source;
 
@@ -40,26 +43,52 @@ final class RecoverCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path data;
 
-    @Option(names = "--node", required = true, paramLabel = "ID", description = "Id of the node in the new cluster")
-    private int soleNodeId;
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Id of the node in the new cluster. Default: its old id, or 0 if it used --join")
+    private @Nullable Integer nodeId;
 
     @Override
     public Integer call() {
+        Optional<ClusterRecovery.Origin> origin = DataDirectory.origin(source);
+        // The id of a node that joined is in its old directory, not in its configuration.
+        int configuredId = JoinedConfig.exists(source)
+                ? 0
+                : origin.map(ClusterRecovery.Origin::nodeId).orElse(0);
+        int soleNodeId = nodeId == null ? configuredId : nodeId;
         if (soleNodeId < 0 || soleNodeId > MemberConfig.MAX_NODE_ID) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "--node: node id " + soleNodeId + " is not between 0 and " + MemberConfig.MAX_NODE_ID);
         }
         if (DataDirectory.isInUse(source)) {
-            throw new GrapeException(
-                    ErrorCode.DATA_LOCKED,
-                    source + " is in use by a running node: stop it cleanly, so that it writes its final checkpoints");
+            throw new GrapeException(ErrorCode.DATA_LOCKED, source + " is in use by a running node: stop it first");
         }
-        List<CheckpointCopier.Summary> summaries = ClusterRecovery.recover(source, data, soleNodeId);
-        spec.commandLine().getOut().println("Recovered " + CheckpointCommand.summarize(summaries) + " to " + data);
-        spec.commandLine()
-                .getOut()
-                .println("If the node was not stopped cleanly, writes since its last checkpoints are missing.");
-        return ExitCode.OK;
+        ClusterRecovery.Result result = ClusterRecovery.recover(source, origin, data, soleNodeId);
+        print(result, soleNodeId, spec.commandLine().getOut());
+        return result.losses().isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
+    }
+
+    private void print(ClusterRecovery.Result result, int soleNodeId, PrintWriter out) {
+        out.println("Recovered " + CheckpointCommand.summarize(result.checkpoints()) + " to " + data);
+        ClusterRecovery.Losses losses = result.losses();
+        if (losses.isEmpty()) {
+            out.println("Everything that the node held was saved.");
+        } else {
+            losses.problems().forEach(problem -> out.println("WARNING: " + problem));
+            out.println("Points known to be lost: " + losses.lostPoints()
+                    + ". Points that may be stale or have reappeared: " + losses.uncertainPoints()
+                    + ". Their ids are in " + data.resolve(ClusterRecovery.REPORT_FILE));
+        }
+        if (result.hadPeers()) {
+            out.println("Writes that reached only the other nodes of the old cluster are missing.");
+        }
+        out.println(
+                soleNodeId == 0 && result.shards() == ShardTable.DEFAULT_SHARD_COUNT
+                        ? "The new directory is ready: grape serve --data " + data
+                        : "The new directory is ready. Set data.directory to it, node.id to " + soleNodeId
+                                + " and cluster.shards to " + result.shards()
+                                + ", and list only this node in cluster.members.");
     }
 }

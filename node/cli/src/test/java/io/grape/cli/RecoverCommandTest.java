@@ -12,6 +12,7 @@ import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
+import io.grape.store.checkpoint.StoredCheckpoints;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -37,7 +38,7 @@ class RecoverCommandTest {
     private Path directory;
 
     @Test
-    void recoversStoppedNodeAndRejectsCorruptCheckpoint() throws IOException {
+    void recoversStoppedNodeAndReplacesCorruptCheckpointByItsLog() throws IOException {
         Path data = directory.resolve("data");
         int port = TestPorts.free();
 
@@ -65,8 +66,9 @@ class RecoverCommandTest {
 
         Path segment = data.resolve("collections").resolve("1").resolve("1").resolve("segment-0-0");
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.wrap(new byte[] {77}), 70);
+            channel.write(ByteBuffer.wrap(new byte[] {77}), 65);
         }
+        assertThat(run("checkpoint", "verify", data.toString())).isEqualTo(ExitCode.CHECK_FAILED);
         assertThat(run(
                         "recover",
                         data.toString(),
@@ -74,10 +76,11 @@ class RecoverCommandTest {
                         directory.resolve("other").toString(),
                         "--node",
                         "0"))
-                .isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("segment-0-0", "offset 0", "expected CRC32C", "found 0x");
-        assertThat(directory.resolve("other").resolve("checkpoints").resolve("1"))
-                .isEmptyDirectory();
+                .isEqualTo(ExitCode.OK);
+        assertThat(StoredCheckpoints.verify(directory.resolve("other")).stream()
+                        .mapToLong(StoredCheckpoints.Summary::points)
+                        .sum())
+                .isEqualTo(50);
     }
 
     @Test

@@ -1,27 +1,30 @@
 package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.cluster.recovery.ClusterRecovery;
+import io.grape.raft.core.membership.ConfigurationCodec;
+import io.grape.raft.core.membership.Membership;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.checkpoint.CheckpointCopier;
-import io.grape.store.checkpoint.ClusterIdentity;
-import io.grape.store.checkpoint.TestCheckpoints;
+import io.grape.store.checkpoint.StateCapture;
+import io.grape.store.checkpoint.StoredCheckpoints;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.GroupCommands;
 import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateCodec;
 import io.grape.store.state.StateMachine;
 import io.grape.store.testing.IgnoredReplies;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests recoveries in which a shard migrated between the checkpoints of different groups. */
 class RecoverDuringMigrationTest {
@@ -42,38 +45,36 @@ class RecoverDuringMigrationTest {
 
     private void checkpoint(int groupId, long index, GroupCommands commands) {
         byte[] state = new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10, commands).save();
-        TestCheckpoints.write(data, groupId, index, state);
+        DirectBuffer members = ConfigurationCodec.encode(Membership.ofVoters(List.of(1)));
+        byte[] membership = new byte[members.capacity()];
+        members.getBytes(0, membership);
+        StoredCheckpoints.write(data, new StateCapture(groupId, index, 1, membership, state, List.of()));
     }
 
-    @Test
-    void rejectsRecoveryUntilNewShardOwnerHasCheckpointed() {
-        checkpoint(1, 100, new OwnedShards(1, AFTER));
-        checkpoint(2, 100, new OwnedShards(2, BEFORE));
-        assertThatThrownBy(() -> recover("early"))
-                .isInstanceOfSatisfying(
-                        GrapeException.class,
-                        rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.BACK_PRESSURE))
-                .hasMessageContaining("the shard table assigns shard 2 to group 2, but group 2 does not have it");
+    @ParameterizedTest(name = "source has released it: {0}, destination has it: {1}")
+    @CsvSource({"false, false, 1, 0", "false, true, 2, 0", "true, true, 2, 0", "true, false, 2, 1"})
+    void shardGoesToItsLatestHolderOrIsReportedAsLost(boolean isReleased, boolean isReceived, int owner, int problems) {
+        checkpoint(1, 100, new OwnedShards(1, isReleased ? AFTER : BEFORE));
+        checkpoint(2, 100, new OwnedShards(2, isReceived ? AFTER : BEFORE));
+        Path target = directory.resolve("recovered");
 
-        checkpoint(2, 200, new OwnedShards(2, AFTER));
-        assertThat(recover("later")).hasSize(3);
+        assertThat(ClusterRecovery.recover(data, Optional.empty(), target, 1)
+                        .losses()
+                        .problems())
+                .hasSize(problems);
+
+        assertThat(ClusterState.decodeShardTable(commands(target, 0)).groupOf(2))
+                .isEqualTo(owner);
+        for (int groupId = 1; groupId <= 2; groupId++) {
+            var shards = new OwnedShards(groupId, BEFORE);
+            shards.load(commands(target, groupId));
+            assertThat(shards.owns(2)).isEqualTo(groupId == owner);
+        }
     }
 
-    @Test
-    void rejectsRecoveryWithShardInTwoGroups() {
-        checkpoint(1, 100, new OwnedShards(1, BEFORE));
-        checkpoint(2, 100, new OwnedShards(2, AFTER));
-        assertThatThrownBy(() -> recover("copy"))
-                .isInstanceOf(GrapeException.class)
-                .hasMessageContaining("the shard table assigns shard 2 to group 2, but group 1 has it");
-    }
-
-    private List<CheckpointCopier.Summary> recover(String target) {
-        return CheckpointCopier.recover(
-                data,
-                directory.resolve(target),
-                ClusterState::decodeShardTable,
-                _ -> new CheckpointCopier.RecoveryPlan(
-                        new ClusterIdentity(1, List.of(1), List.of(0, 1, 2)), new byte[0]));
+    private static byte[] commands(Path data, int groupId) {
+        return StateCodec.commands(StoredCheckpoints.readManifest(StoredCheckpoints.directories(data, groupId))
+                .orElseThrow()
+                .state());
     }
 }

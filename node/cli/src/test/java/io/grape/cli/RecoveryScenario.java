@@ -1,10 +1,10 @@
 package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.GrapeClient;
-import io.grape.cluster.metadata.ClusterRecovery;
+import io.grape.cluster.recovery.ClusterRecovery;
+import io.grape.node.DataDirectory;
 import io.grape.platform.testing.Wait;
 import io.grape.store.checkpoint.ClusterIdentity;
 import java.io.IOException;
@@ -48,9 +48,13 @@ class RecoveryScenario {
                 assertThat(client.memberIds()).containsExactly(1);
             }
 
-            IoUtil.delete(old.resolve("checkpoints/1").toFile(), false);
-            assertThatThrownBy(() -> ClusterRecovery.recover(old, directory.resolve("partial"), 1))
-                    .hasMessageContaining("lacks groups [1]");
+            for (String part : List.of("checkpoints/1", "collections/1", "journal")) {
+                IoUtil.delete(old.resolve(part).toFile(), false);
+            }
+            assertThat(ClusterRecovery.recover(old, DataDirectory.origin(old), directory.resolve("partial"), 1)
+                            .losses()
+                            .problems())
+                    .anyMatch(problem -> problem.contains("neither a checkpoint nor a log of group 1"));
         }
     }
 

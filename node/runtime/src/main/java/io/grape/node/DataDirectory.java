@@ -1,14 +1,15 @@
 package io.grape.node;
 
+import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
 import io.grape.platform.file.LockFile;
+import io.grape.raft.journal.JournalSet;
 import io.grape.shards.ShardTable;
-import io.grape.store.checkpoint.CheckpointCopier;
-import io.grape.store.checkpoint.GroupCheckpoints;
+import io.grape.store.checkpoint.StoredCheckpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -102,7 +104,8 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns whether a running node has locked the directory. Returns false if this process cannot write to it. */
     public static boolean isInUse(Path path) {
-        if (!Files.isWritable(path.resolve(LOCK_FILE))) {
+        // Locking would create a missing file.
+        if (!Files.isWritable(path.resolve(LOCK_FILE)) || !Files.isWritable(path.resolve(LOCK_FILE + ".guard"))) {
             return false;
         }
         try (LockFile lock = LockFile.tryAcquire(path, LOCK_FILE)) {
@@ -139,7 +142,8 @@ public final class DataDirectory implements AutoCloseable {
                         path + " is locked by another process: stop that process, or use a different data directory");
             }
             try {
-                checkNoIncompleteCopy(path);
+                StoredCheckpoints.requireFinished(path);
+                checkIdentityNotLost(path);
                 Identity identity = nextIdentity(path, nodeId, clusterParams, isRejoining);
                 if (isJournalLost(path)) {
                     identity = setJournalAside(path, nodeId, identity);
@@ -163,7 +167,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the initial number of data groups of an existing directory, without locking it. */
     static OptionalInt storedGroups(Path path) {
-        Path file = path.resolve(IDENTITY_FILE);
+        Path file = identityFile(path);
         try {
             // A missing value is reported by open, together with the format version.
             Map<String, String> identity = Files.exists(file) ? readIdentity(file) : Map.of();
@@ -177,11 +181,46 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns whether release 0.2.0 created the directory, without locking it. */
     static boolean predatesExposureCheck(Path path) {
-        Path file = path.resolve(IDENTITY_FILE);
+        Path file = identityFile(path);
         try {
             return Files.exists(file) && !readIdentity(file).containsKey("secure");
         } catch (IOException ex) {
             throw cannotOpen(path, ex);
+        }
+    }
+
+    /** Returns what the identity file says about a directory, if it or its copy is intact. Modifies nothing. */
+    public static Optional<ClusterRecovery.Origin> origin(Path path) {
+        Path file = identityFile(path);
+        try {
+            Map<String, String> identity = readIdentity(file);
+            return Optional.of(new ClusterRecovery.Origin(
+                    (int) parseLong(file, identity, "node"), (int) parseLong(file, identity, "shards"), (int)
+                            parseLong(file, identity, "groups")));
+        } catch (IOException | GrapeException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the identity file, or its copy if only that exists. */
+    private static Path identityFile(Path path) {
+        boolean hasOnlyCopy = !Files.exists(path.resolve(IDENTITY_FILE)) && Files.exists(path.resolve(IDENTITY_COPY));
+        return path.resolve(hasOnlyCopy ? IDENTITY_COPY : IDENTITY_FILE);
+    }
+
+    /** With a new storage id, the node could not vote in the groups that its journal binds to the old one. */
+    private static void checkIdentityNotLost(Path path) throws IOException {
+        Path journal = JournalSet.directoryOf(path.resolve(JOURNAL), 0);
+        if (Files.exists(identityFile(path)) || !Files.isDirectory(journal)) {
+            return;
+        }
+        try (Stream<Path> journalFiles = Files.list(journal)) {
+            if (journalFiles.anyMatch(Files::isRegularFile)) {
+                throw new GrapeException(
+                        ErrorCode.DATA_CORRUPT,
+                        identityFile(path)
+                                + " is missing; restore the file, or move the directory aside and rebuild the node from its peers");
+            }
         }
     }
 
@@ -193,18 +232,9 @@ public final class DataDirectory implements AutoCloseable {
                 cause);
     }
 
-    private static void checkNoIncompleteCopy(Path path) {
-        if (Files.exists(path.resolve(CheckpointCopier.UNFINISHED_MARKER))) {
-            throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT,
-                    path
-                            + " contains an incomplete copy: delete it, then run 'grape recover' again. No data was modified");
-        }
-    }
-
     private static Identity nextIdentity(Path path, int nodeId, ClusterParams clusterParams, boolean isRejoining)
             throws IOException {
-        Path file = path.resolve(IDENTITY_FILE);
+        Path file = identityFile(path);
         long incarnation = 1;
         long storageId = 0;
         boolean hasRejoined = isRejoining;
@@ -408,14 +438,6 @@ public final class DataDirectory implements AutoCloseable {
                     "cannot list " + parent + ": " + IoErrors.reason(ex),
                     ex);
         }
-    }
-
-    /** Returns the directories of a group in a data directory that need not be open. */
-    static GroupCheckpoints.Directories directoriesOf(Path path, int groupId) {
-        String name = Integer.toString(groupId);
-        return new GroupCheckpoints.Directories(
-                path.resolve("checkpoints").resolve(name),
-                path.resolve("collections").resolve(name));
     }
 
     /** Returns a group's checkpoint directory. */

@@ -233,7 +233,7 @@ public final class EndpointGuard {
     }
 
     private Optional<Checkpoint> savedCheckpoint() {
-        return StoredCheckpoints.newest(DataDirectory.directoriesOf(directory, HostedGroups.METADATA));
+        return StoredCheckpoints.newest(StoredCheckpoints.directories(directory, HostedGroups.METADATA));
     }
 
     private GrapeException wrongEndpoint() {

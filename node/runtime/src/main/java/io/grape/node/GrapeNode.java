@@ -70,6 +70,15 @@ public final class GrapeNode implements AutoCloseable {
      * @param environment the network faults, file system and clock to use
      */
     public static GrapeNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
+        try {
+            return startOrRejoin(config, bootstrapPolicy, environment);
+        } catch (GrapeException ex) {
+            throw withRemedy(ex, config);
+        }
+    }
+
+    private static GrapeNode startOrRejoin(
+            NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
         NodeThreads.validateAffinity(config.aeron());
         ExposureCheck.run(config, config.bindEndpoint()).ifPresent(risk -> LOG.warn("Node is insecure: {}", risk));
         try {
@@ -106,6 +115,22 @@ public final class GrapeNode implements AutoCloseable {
                 config.dataDirectory().toAbsolutePath(),
                 config.syncPolicy().configName());
         return node;
+    }
+
+    /** Adds the recovery command to a report of corruption. The components that detect it do not know the directory. */
+    private static GrapeException withRemedy(GrapeException failure, NodeConfig config) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure.code() != ErrorCode.DATA_CORRUPT || message.contains("grape recover")) {
+            return failure;
+        }
+        Path data = config.dataDirectory().toAbsolutePath().normalize();
+        String quote = data.toString().contains(" ") ? "\"" : "";
+        String command = "grape recover " + quote + data + quote + " --data " + quote + data + ".recovered" + quote;
+        return new FaultException(
+                FaultException.Severity.FAIL_NODE,
+                ErrorCode.DATA_CORRUPT,
+                message + ". If no other node has the data, salvage it with '" + command + "'",
+                failure);
     }
 
     /** Returns the node's configuration. */
@@ -174,7 +199,7 @@ public final class GrapeNode implements AutoCloseable {
         stopped.await();
         Throwable failure = fatalHandler.failure();
         if (failure instanceof GrapeException grapeException) {
-            throw grapeException;
+            throw withRemedy(grapeException, config);
         }
         if (failure != null) {
             throw new GrapeException(ErrorCode.INTERNAL, "a node thread failed: " + failure, failure);

@@ -1,8 +1,6 @@
 package io.grape.cluster.metadata;
 
-import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.shards.ShardGroup;
@@ -59,26 +57,8 @@ final class ClusterReplicas {
         }
     }
 
-    /**
-     * Applies {@link ReplicaTable#restore} and returns the updated shard table.
-     *
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if a group that holds points has no checkpoint
-     */
-    ShardTable restore(
-            List<Integer> voters,
-            Map<Integer, Long> checkpointIndexes,
-            ShardTable shards,
-            List<MigrationTable.Entry> migrations) {
-        List<Integer> missing = view.groups().stream()
-                .map(GroupReplicas::groupId)
-                .filter(groupId -> !checkpointIndexes.containsKey(groupId) && !isUnused(groupId, shards, migrations))
-                .toList();
-        if (!missing.isEmpty()) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "the node lacks groups " + missing
-                            + ". Delete the target directory and recover a node that hosts every group, or restore a backup");
-        }
+    /** Applies {@link ReplicaTable#restore} and returns the updated shard table. */
+    ShardTable restore(List<Integer> voters, Map<Integer, Long> checkpointIndexes, ShardTable shards) {
         replicaTable.restore(voters, checkpointIndexes);
         publish();
         return withGroups(shards);

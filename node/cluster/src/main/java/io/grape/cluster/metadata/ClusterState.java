@@ -247,6 +247,26 @@ public final class ClusterState implements GroupCommands {
         }
     }
 
+    /**
+     * Returns the state of a new cluster that consists of one node and has no migrations.
+     *
+     * @param assignment the owners of the shards; if it adds groups, this state is too old to keep its placement
+     * @param checkpointIndexes checkpoint index of each recovered group
+     */
+    public ClusterState fork(int soleNodeId, ShardTable assignment, Map<Integer, Long> checkpointIndexes) {
+        ClusterState fork = assignment.groupCount() == table.groupCount()
+                ? recover(save())
+                : new ClusterState(new ShardRouter(assignment));
+        byte[] noMigrations = new MigrationTable().encode();
+        fork.migrations.decode(new UnsafeBuffer(noMigrations), 0, noMigrations.length);
+        fork.rebalance.finish(fork.rebalance.currentRun().runId());
+        fork.bootstrapped = true;
+        fork.install(assignment);
+        fork.retainOnly(soleNodeId);
+        fork.restorePlacement(List.of(soleNodeId), checkpointIndexes);
+        return fork;
+    }
+
     /** Makes a node the only member of the cluster. Its endpoint then comes from its configuration. */
     void retainOnly(int soleNodeId) {
         // A recovery can lose points, so later backups must not displace those of the original cluster.
@@ -263,7 +283,7 @@ public final class ClusterState implements GroupCommands {
 
     /** See {@link ClusterReplicas#restore}. */
     void restorePlacement(List<Integer> voters, Map<Integer, Long> checkpointIndexes) {
-        install(replicas.restore(voters, checkpointIndexes, table, migrations.active()));
+        install(replicas.restore(voters, checkpointIndexes, table));
     }
 
     /** Installs a new shard table. Called only by the apply agent. */

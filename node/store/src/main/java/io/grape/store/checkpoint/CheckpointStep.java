@@ -32,15 +32,7 @@ public enum CheckpointStep {
     /** The snapshot's stores are open, and its manifest is the latest durable checkpoint. */
     INSTALLED,
     /** The apply thread has switched to the snapshot's state. */
-    SWAPPED,
-    /** The target directory of a copy exists and is marked as unfinished. */
-    COPY_STARTED,
-    /** A block has been copied. */
-    COPIED_BLOCK,
-    /** A store is copied and synced. The manifest steps follow the group's last store. */
-    COPIED_STORE,
-    /** All groups are copied, and the unfinished marker is deleted. */
-    COPIED;
+    SWAPPED;
 
     /** A test hook, called on the thread that completed the step. It may throw to simulate a crash. */
     @FunctionalInterface

@@ -49,7 +49,7 @@ public record CatalogEntry(
     }
 
     /** Decodes a {@code SetCatalog} command. */
-    static CatalogEntry decode(DirectBuffer payload, int offset) {
+    public static CatalogEntry decode(DirectBuffer payload, int offset) {
         SetCatalogDecoder decoder =
                 new SetCatalogDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder());
         List<CollectionDefinition> changed = new ArrayList<>();

@@ -49,6 +49,12 @@ public final class StateCodec {
         return ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN).getLong(REVISION_OFFSET);
     }
 
+    /** Reads the whole catalog. */
+    public static CatalogEntry catalog(byte[] state) {
+        return new CatalogEntry(
+                catalogRevision(state), nextCollectionId(state), decodeCollections(ByteBuffer.wrap(state)));
+    }
+
     /** Reads the group-specific state written by {@link GroupCommands#save}. */
     public static byte[] commands(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state);

@@ -174,6 +174,17 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     /**
+     * Like {@link #save}, for the first checkpoint of a new cluster, which has no clients or migrations.
+     *
+     * @param savedCommands replaces the group-specific state
+     */
+    public byte[] saveForRecovery(byte[] savedCommands) {
+        var noClients = new DeduplicationTable(limits.maxClients());
+        return new StagingStores(stores, () -> disposal)
+                .appendTo(StateCodec.encode(featureVersion, catalog, savedCommands, noClients, 0, limits));
+    }
+
+    /**
      * Replaces the state with a checkpoint or snapshot, and discards the previous stores. Call on the apply thread or
      * before it starts.
      *
@@ -353,8 +364,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         discarded.forEach(collection -> disposal.discard(collection.store()));
     }
 
-    /** Creates, alters and drops collections to match a newer catalog revision. Readers see one step. */
-    void setCatalog(CatalogEntry update) {
+    /** Creates, alters and drops collections to match a newer catalog revision. Readers see one step. Apply thread only. */
+    public void setCatalog(CatalogEntry update) {
         if (update.revision() <= catalog.revision()) {
             return;
         }

@@ -38,11 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A replica with real storage, whose agents the test steps manually on a simulated clock and network. */
 final class CheckpointReplica implements AutoCloseable {
-    /** These replicas save no metadata state, so a copy must never try to read a shard table. */
-    static final CheckpointCopier.ShardTableReader NO_SHARD_TABLE = state -> {
-        throw new AssertionError("unexpected metadata state");
-    };
-
     static final int SEGMENT_ROWS = 64;
     private static final int EXTENT_BYTES = 1 << 17;
 

@@ -11,11 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that snapshots and copies keep the amount of unsynced data small. */
+/** Checks that snapshots keep the amount of unsynced data small. */
 class IncrementalSyncWriterTest {
     /** Large enough for each array to have its own blocks. */
     private static final int SEGMENT_ROWS = 1 << 17;
@@ -52,32 +51,6 @@ class IncrementalSyncWriterTest {
                             ex -> assertThat(ex.severity()).isEqualTo(FaultException.Severity.FAIL_NODE));
             assertThat(lagging.checkpoints().counters().installed()).isZero();
         }
-    }
-
-    @Test
-    void checkpointCopyIsSyncedIncrementally() throws Exception {
-        try (CheckpointCluster cluster =
-                new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), SEGMENT_ROWS)) {
-            cluster.start(1);
-            cluster.createCollection("a");
-            cluster.write(1, 0, 10);
-            cluster.stop(1);
-        }
-        Path data = directory.resolve("data");
-        for (String part : List.of("checkpoints", "collections")) {
-            PowerLossDisk.copy(
-                    directory.resolve("n1").resolve(part), data.resolve(part).resolve("0"));
-        }
-
-        List<CheckpointCopier.Summary> copied = CheckpointCopier.copy(
-                data,
-                directory.resolve("backup"),
-                CheckpointReplica.NO_SHARD_TABLE,
-                disk,
-                CheckpointStep.Listener.NONE);
-
-        assertThat(copied.getFirst().bytes()).isGreaterThan(2L * MAX_UNSYNCED_BYTES);
-        assertUnsyncedBytesBounded();
     }
 
     @Test

@@ -1,0 +1,42 @@
+package io.grape.cluster.recovery;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.raft.journal.SalvagedLog;
+import io.grape.store.state.GroupCommands;
+import io.grape.store.state.Replies;
+import io.grape.store.state.StateLimits;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.StoreFactory;
+
+/** A state machine that is fed from a salvaged log instead of a Raft group. Not thread-safe. */
+final class Replay implements Replies {
+    private final StateMachine machine;
+    private ErrorCode outcome = ErrorCode.OK;
+
+    Replay(StoreFactory stores, GroupCommands commands) {
+        machine = new StateMachine(
+                stores, this, StateLimits.INITIAL.maxClients(), StateLimits.INITIAL.maxCollections(), commands);
+    }
+
+    StateMachine machine() {
+        return machine;
+    }
+
+    /** Applies an entry completely, and returns the code that its client would receive. */
+    ErrorCode apply(long index, SalvagedLog.Entry entry) {
+        outcome = ErrorCode.OK;
+        machine.apply(index, entry.type(), entry.payload(), 0, entry.payload().capacity());
+        while (machine.isApplying()) {
+            machine.resume();
+        }
+        return outcome;
+    }
+
+    @Override
+    public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
+
+    @Override
+    public void rejected(long sessionId, long correlationId, ErrorCode code) {
+        outcome = code;
+    }
+}
