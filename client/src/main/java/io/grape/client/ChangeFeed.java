@@ -15,7 +15,7 @@ import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import java.nio.ByteBuffer;
@@ -210,7 +210,7 @@ public final class ChangeFeed {
         byte[] body = new byte[update.operationsLength()];
         update.getOperations(body, 0, body.length);
         List<Update> operations =
-                UpdateBatches.decode(body).stream().map(Updates::unconditional).toList();
+                LogDecoder.updates(body).stream().map(Updates::unconditional).toList();
         Change.Batch batch = new Change.Batch(operations, BitSet.valueOf(shards));
         return new Change(position, Change.Kind.UPDATED, update.collectionId(), "", List.of(), null, batch);
     }

@@ -9,7 +9,7 @@ import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
-import io.grape.model.json.CatalogCodec;
+import io.grape.model.log.LogDecoder;
 import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.rebalance.RebalanceState;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class ReplyDecoder {
             byte[] json = new byte[entry.definitionLength()];
             entry.getDefinition(json, 0, json.length);
             list.add(new CollectionInfo(
-                    CatalogCodec.decodeDefinition(json),
+                    LogDecoder.definition(json),
                     entry.points(),
                     entry.unindexedVectors(),
                     entry.unindexedPayloads()));

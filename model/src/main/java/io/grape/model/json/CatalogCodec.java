@@ -3,14 +3,12 @@ package io.grape.model.json;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
-import io.grape.model.schema.VectorColumn;
 import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The forms in which the catalog and changes to it are sent and stored. They are UTF-8 JSON and build on {@link SchemaCodec}. */
+/** Encodes the catalog and changes to it as UTF-8 JSON, building on {@link SchemaCodec}. {@code LogDecoder} reads them. */
 public final class CatalogCodec {
     private CatalogCodec() {}
 
@@ -29,31 +27,6 @@ public final class CatalogCodec {
         return Trees.toJson(tree.set("schema", SchemaCodec.encode(schema))).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Decodes a definition. */
-    public static CollectionDefinition decodeDefinition(byte[] json) {
-        Input in = Input.of(Trees.fromJson(json));
-        CollectionSchema body = SchemaCodec.decode(in.get("schema").node());
-        List<VectorColumn> columns = body.columns().stream()
-                .map(column ->
-                        new VectorColumn(in.get("columns").get(column.name()).count(), column.name(), column.spec()))
-                .sorted(Comparator.comparingInt(VectorColumn::id))
-                .toList();
-        CollectionSchema schema = new CollectionSchema(
-                in.get("version").integer(),
-                columns,
-                in.get("next_column").count(),
-                body.indexes(),
-                body.defaultEf(),
-                body.metadata(),
-                body.options());
-        return new CollectionDefinition(
-                in.get("id").count(),
-                in.get("name").string(),
-                in.get("aliases").list(Input::string),
-                schema,
-                in.get("revision").integer());
-    }
-
     /** Encodes the schema of a new collection. */
     public static String encodeSchema(CollectionSchema schema) {
         return Trees.toJson(SchemaCodec.encode(schema));
@@ -62,11 +35,6 @@ public final class CatalogCodec {
     /** Encodes schema changes as an array of objects, each with a "change" member that names its kind. */
     public static String encodeChanges(List<SchemaChange> changes) {
         return Trees.toJson(Trees.array(changes, CatalogCodec::encodeChange));
-    }
-
-    /** Decodes schema changes. */
-    public static List<SchemaChange> decodeChanges(String json) {
-        return Input.of(Trees.fromJson(json)).list(CatalogCodec::change);
     }
 
     private static JsonNode encodeChange(SchemaChange change) {
@@ -92,25 +60,5 @@ public final class CatalogCodec {
 
     private static ObjectNode tagged(String kind) {
         return Trees.object().put("change", kind);
-    }
-
-    private static SchemaChange change(Input in) {
-        return switch (in.get("change").string()) {
-            case "add_vector" ->
-                new SchemaChange.AddVector(in.get("name").string(), SchemaCodec.decodeVector(in.node()));
-            case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
-            case "configure_vector" ->
-                new SchemaChange.ConfigureVector(
-                        in.get("name").string(),
-                        in.get("idf").orNull(Input::bool),
-                        in.get("options").payload());
-            case "create_index" -> SchemaCodec.decodeCreateIndex(in.node());
-            case "drop_index" -> new SchemaChange.DropIndex(in.get("field_name").path());
-            case "set_default_ef" -> new SchemaChange.SetDefaultEf(in.get("ef").count());
-            case "set_metadata" ->
-                new SchemaChange.SetMetadata(in.get("members").payload());
-            case "set_options" -> new SchemaChange.SetOptions(in.get("options").payload());
-            default -> throw in.get("change").expected("the name of a schema change");
-        };
     }
 }

@@ -197,7 +197,8 @@ public final class Input {
         return step instanceof Integer ? prefix + "[" + step + "]" : prefix + (prefix.isEmpty() ? "" : ".") + step;
     }
 
-    ObjectNode payloadOrEmpty() {
+    /** Returns this payload, which counts as empty if it is absent. */
+    public ObjectNode payloadOrEmpty() {
         return isPresent() ? payload() : Payloads.empty();
     }
 
@@ -211,15 +212,18 @@ public final class Input {
         return this;
     }
 
-    boolean is(String text) {
+    /** Returns whether this is the given string. */
+    public boolean is(String text) {
         return node.isString() && node.stringValue().equals(text);
     }
 
-    Input element(int index) {
+    /** Returns the position of an existing element of this array. */
+    public Input element(int index) {
         return new Input(node.get(index), this, index);
     }
 
-    void require(boolean condition, String what) {
+    /** Throws {@link #expected} unless the condition holds. */
+    public void require(boolean condition, String what) {
         if (!condition) {
             throw expected(what);
         }

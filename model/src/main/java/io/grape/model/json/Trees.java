@@ -1,20 +1,19 @@
 package io.grape.model.json;
 
 import io.grape.model.ModelException;
+import io.grape.model.Parsers;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.dataformat.cbor.CBORFactory;
 import tools.jackson.dataformat.cbor.CBORMapper;
 
 /** Converts Jackson trees to and from bytes. Invalid input causes a {@link ModelException#malformed} error. */
@@ -25,11 +24,10 @@ public final class Trees {
     private static final int MAX_CBOR_TOKENS = 8 << 20;
 
     private static final ObjectMapper JSON = new JsonMapper();
-    private static final ObjectMapper CBOR = new CBORMapper(CBORFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxTokenCount(MAX_CBOR_TOKENS)
-                    .build())
-            .build());
+    private static final ObjectMapper CBOR = new CBORMapper();
+
+    static final Parsers JSON_PARSERS = Parsers.json();
+    static final Parsers CBOR_PARSERS = Parsers.cbor(MAX_CBOR_TOKENS);
 
     private Trees() {}
 
@@ -64,7 +62,7 @@ public final class Trees {
     }
     /** Reads CBOR. */
     public static JsonNode fromCbor(byte[] bytes) {
-        return read(CBOR, "CBOR", bytes);
+        return CBOR_PARSERS.parse(bytes);
     }
     /** Writes JSON text. */
     public static String toJson(JsonNode tree) {
@@ -76,7 +74,7 @@ public final class Trees {
     }
     /** Reads UTF-8 JSON. */
     public static JsonNode fromJson(byte[] json) {
-        return read(JSON, "JSON", json);
+        return JSON_PARSERS.parse(json);
     }
 
     static String name(Enum<?> constant) {
@@ -95,13 +93,4 @@ public final class Trees {
         }
     }
 
-    private static JsonNode read(ObjectMapper mapper, String format, byte[] bytes) {
-        try {
-            return mapper.readTree(bytes);
-        } catch (RuntimeException cause) {
-            // Not only JacksonException: the JDK's number classes reject some corrupt input first.
-            throw ModelException.malformed("invalid " + format + ": "
-                    + String.valueOf(cause.getMessage()).replaceAll("\\s+at \\[Source: [^;]*; ", " at ["));
-        }
     }
-}

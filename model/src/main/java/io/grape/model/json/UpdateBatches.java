@@ -28,7 +28,7 @@ public final class UpdateBatches {
         return body.toByteArray();
     }
 
-    /** Decodes a body; throws {@link ModelException} if it is invalid. */
+    /** Decodes the body of a request, not of a log entry; throws {@link ModelException} if it is invalid. */
     public static List<Update> decode(byte[] body) {
         JsonNode operations = Trees.fromCbor(body);
         if (!operations.isArray()) {

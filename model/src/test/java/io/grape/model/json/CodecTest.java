@@ -22,6 +22,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.Expression;
 import io.grape.model.query.FacetCount;
@@ -336,7 +337,7 @@ class CodecTest {
                         json(
                                 "{hnsw_config: {m: 8}, metadata: {x: null, y: 2}, default_ef: 9, sparse_vectors: {w: {modifier: 'idf'}}}")));
         new Syntax<List<SchemaChange>>(
-                        tree -> CatalogCodec.decodeChanges(Trees.toJson(tree)),
+                        tree -> LogDecoder.schemaChanges(Trees.toJson(tree)),
                         list -> Trees.fromJson(CatalogCodec.encodeChanges(list)))
                 .check(CatalogCodec.encodeChanges(changes), changes);
         CollectionSchema schema = SchemaCodec.decode(
@@ -354,7 +355,7 @@ class CodecTest {
                 .aliases(List.of("z", "y"))
                 .schema(schema.version(4))
                 .revision(9);
-        assertThat(CatalogCodec.decodeDefinition(CatalogCodec.encodeDefinition(definition)))
+        assertThat(LogDecoder.definition(CatalogCodec.encodeDefinition(definition)))
                 .isEqualTo(definition);
         assertThatThrownBy(() ->
                         new SchemaChange.AddVector("", VectorSpec.dense(2, Metric.DOT)).applyTo(definition.schema()))

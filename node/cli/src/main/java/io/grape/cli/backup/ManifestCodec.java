@@ -7,6 +7,7 @@ import io.grape.model.PointId;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
+import io.grape.model.log.LogDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -84,7 +85,7 @@ final class ManifestCodec {
 
     private static Manifest.Entry entry(Input in) {
         return new Manifest.Entry(
-                CatalogCodec.decodeDefinition(in.get("definition").string().getBytes(StandardCharsets.UTF_8)),
+                LogDecoder.definition(in.get("definition").string().getBytes(StandardCharsets.UTF_8)),
                 in.get("ranges").list(ManifestCodec::range));
     }
 

@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
@@ -172,7 +173,7 @@ final class CatalogEditor {
         changedBytes += Integer.BYTES + encoded.length;
         unchanged.remove(definition.id());
         // Keep exactly what data groups and restarted replicas will decode.
-        changed.put(definition.id(), CatalogCodec.decodeDefinition(encoded));
+        changed.put(definition.id(), LogDecoder.definition(encoded));
     }
 
     private CollectionDefinition definition(int id) {

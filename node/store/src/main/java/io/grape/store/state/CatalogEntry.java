@@ -5,6 +5,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SetCatalogDecoder;
 import io.grape.codecs.sbe.SetCatalogEncoder;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ public record CatalogEntry(
         for (SetCatalogDecoder.ChangedDecoder entry : decoder.changed()) {
             byte[] json = new byte[entry.definitionLength()];
             entry.getDefinition(json, 0, json.length);
-            changed.add(CatalogCodec.decodeDefinition(json));
+            changed.add(LogDecoder.definition(json));
         }
         List<Integer> unchanged = new ArrayList<>();
         decoder.unchanged().forEach(entry -> unchanged.add(entry.collectionId()));

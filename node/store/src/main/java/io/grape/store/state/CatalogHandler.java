@@ -10,9 +10,7 @@ import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
-import io.grape.model.json.CatalogCodec;
-import io.grape.model.json.SchemaCodec;
-import io.grape.model.json.Trees;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
@@ -68,7 +66,7 @@ final class CatalogHandler implements WriteHandler {
                 CreateCollectionDecoder create = request.decode(new CreateCollectionDecoder());
                 String name = create.name();
                 Names.checkCollection(name);
-                CollectionSchema schema = SchemaCodec.decode(Trees.fromJson(create.schema()));
+                CollectionSchema schema = LogDecoder.schema(create.schema());
                 schema.columns().forEach(column -> checkDimension(column.spec(), maxDimension));
                 yield editor -> editor.create(name, schema, create.mustBeNew() == BooleanType.TRUE);
             }
@@ -79,7 +77,7 @@ final class CatalogHandler implements WriteHandler {
                 yield editor -> editor.rename(id, name);
             }
             case ALTER_COLLECTION -> {
-                List<SchemaChange> changes = CatalogCodec.decodeChanges(
+                List<SchemaChange> changes = LogDecoder.schemaChanges(
                         request.decode(new AlterCollectionDecoder()).changes());
                 for (SchemaChange change : changes) {
                     if (change instanceof SchemaChange.AddVector add) {
@@ -89,8 +87,7 @@ final class CatalogHandler implements WriteHandler {
                 yield editor -> editor.alter(id, changes);
             }
             case UPDATE_ALIASES -> {
-                List<AliasAction> actions = SchemaCodec.decodeAliasActions(Trees.fromJson(
-                        request.decode(new UpdateAliasesDecoder()).actions()));
+                List<AliasAction> actions = LogDecoder.aliasActions(request.decode(new UpdateAliasesDecoder()).actions());
                 yield editor -> editor.updateAliases(actions);
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");

@@ -1,6 +1,6 @@
 package io.grape.store.state;
 
-import io.grape.model.json.CatalogCodec;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionDefinition;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -130,7 +130,7 @@ public final class StateCodec {
         for (int i = 0; i < count; i++) {
             byte[] json = new byte[state.getInt()];
             state.get(json);
-            definitions.add(CatalogCodec.decodeDefinition(json));
+            definitions.add(LogDecoder.definition(json));
         }
         return definitions;
     }

@@ -7,7 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.LogDecoder;
 import io.grape.store.update.CompiledBatch;
 import java.util.BitSet;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -77,7 +77,7 @@ final class UpdateHandler implements WriteHandler {
         decoder.getOperations(body, 0, body.length);
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(UpdateBatches.decode(body), collection.schema());
+            batch = new CompiledBatch(LogDecoder.updates(body), collection.schema());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;

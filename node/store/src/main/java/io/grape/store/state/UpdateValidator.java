@@ -5,6 +5,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.update.Update;
 import java.util.BitSet;
 import java.util.List;
@@ -39,7 +40,9 @@ public final class UpdateValidator {
         byte[] body = new byte[decoder.operationsLength()];
         decoder.getOperations(body, 0, body.length);
 
-        List<Update> operations = UpdateBatches.decode(body);
+        // The request syntax may be stricter than the log's, but the rules must see what apply will see.
+        UpdateBatches.decode(body);
+        List<Update> operations = LogDecoder.updates(body);
         checkOperations(operations, BitSet.valueOf(shards), collection, state);
     }
 
