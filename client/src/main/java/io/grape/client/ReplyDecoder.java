@@ -84,10 +84,7 @@ final class ReplyDecoder {
             byte[] json = new byte[entry.definitionLength()];
             entry.getDefinition(json, 0, json.length);
             list.add(new CollectionInfo(
-                    LogDecoder.definition(json),
-                    entry.points(),
-                    entry.unindexedVectors(),
-                    entry.unindexedPayloads()));
+                    LogDecoder.definition(json), entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()));
         }
         return new CatalogClient.Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }

@@ -77,6 +77,7 @@ public enum RetryAdvice {
                     INVALID_K,
                     INVALID_EF,
                     BATCH_TOO_LARGE,
+                    WRITE_TOO_EXPENSIVE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> CHANGE_REQUEST;
             case AUTHENTICATION_FAILED,

@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.model.update.Update;
+import io.grape.model.update.UpdateCost;
 import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
 import java.util.BitSet;
@@ -63,6 +64,7 @@ final class UpdateCall {
             Updates.checkVectors(operation, collection.schema());
             Updates.checkPayloads(operation);
         }
+        UpdateCost.check(operations);
         BitSet allShards = new BitSet();
         allShards.set(0, router.table().shardCount());
         startLanes(operations, allShards, core.nanoTime() + timeoutNs);

@@ -1,9 +1,8 @@
 package io.grape.model;
 
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalTime;
+import java.time.LocalDateTime;
+import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -15,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * {@code +HHMM}, no offset (UTC), neither offset nor seconds, or no time.
  */
 public final class Datetimes {
-    private static final Pattern SYNTAX = Pattern.compile(
-            "(?i)(\\d{4}-\\d\\d-\\d\\d)(?:[T ](\\d\\d:\\d\\d)(?:(:\\d\\d)(?:(\\.\\d{1,9})\\d*+)?(?:Z|([+-]\\d\\d(?::?\\d\\d)?))?)?)?");
+    private static final Pattern SYNTAX = Pattern.compile("(?i)(?<year>\\d{4})-(?<month>\\d\\d)-(?<day>\\d\\d)"
+            + "(?:[T ](?<hour>[01]\\d|2[0-3]):(?<minute>[0-5]\\d)"
+            + "(?::(?<second>[0-5]\\d)(?:\\.(?<fraction>\\d{1,9}+)\\d*+)?"
+            + "(?:Z|(?<offset>[+-](?:18(?::?00)?|(?:0\\d|1[0-7])(?::?[0-5]\\d)?)))?)?)?");
     private static final Instant MIN = Instant.parse("0000-01-01T00:00:00Z");
     private static final Instant MAX = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
@@ -28,16 +29,28 @@ public final class Datetimes {
         if (!matcher.matches()) {
             return null;
         }
-        String time = Objects.toString(matcher.group(2), "00:00")
-                + Objects.toString(matcher.group(3), "")
-                + Objects.toString(matcher.group(4), "");
-        try {
-            return LocalDate.parse(matcher.group(1))
-                    .atTime(LocalTime.parse(time))
-                    .toInstant(ZoneOffset.of(Objects.toString(matcher.group(5), "Z")));
-        } catch (DateTimeException outOfRange) {
+        // A filter parses every stored string, so invalid ones must not cost an exception each.
+        int year = number(matcher, "year");
+        int month = number(matcher, "month");
+        int day = number(matcher, "day");
+        if (month < 1 || month > 12 || !YearMonth.of(year, month).isValidDay(day)) {
             return null;
         }
+        String fraction = matcher.group("fraction");
+        int nanos = fraction == null ? 0 : Integer.parseInt(fraction + "0".repeat(9 - fraction.length()));
+        return LocalDateTime.of(
+                        year,
+                        month,
+                        day,
+                        number(matcher, "hour"),
+                        number(matcher, "minute"),
+                        number(matcher, "second"),
+                        nanos)
+                .toInstant(ZoneOffset.of(Objects.toString(matcher.group("offset"), "Z")));
+    }
+
+    private static int number(Matcher matcher, String group) {
+        return Integer.parseInt(Objects.toString(matcher.group(group), "0"));
     }
 
     /** Parses a datetime; throws {@link ModelException} for other text. */

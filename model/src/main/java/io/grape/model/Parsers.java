@@ -28,9 +28,15 @@ public final class Parsers {
     private static final int BYTES_PER_FACTORY = 1 << 20;
 
     /** These limits decide the outcome of log entries, so they must not follow Jackson's defaults. */
-    private static final StreamReadConstraints LIMITS = StreamReadConstraints.builder().maxNestingDepth(500).maxNameLength(50_000).maxNumberLength(1_000).build();
+    private static final StreamReadConstraints LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(500)
+            .maxNameLength(50_000)
+            .maxNumberLength(1_000)
+            .build();
 
-    private static final JsonMapper TREES = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+    private static final JsonMapper TREES = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private final AtomicLong parsedBytes = new AtomicLong();
     private volatile TokenStreamFactory factory;
@@ -46,12 +52,18 @@ public final class Parsers {
 
     /** Returns a source of JSON parsers with other limits. */
     public static Parsers json(StreamReadConstraints limits) {
-        return new Parsers(JsonFactory.builder().disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW).streamReadConstraints(limits).build());
+        return new Parsers(JsonFactory.builder()
+                .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                .streamReadConstraints(limits)
+                .build());
     }
 
     /** Returns a source of CBOR parsers for documents of at most {@code maxTokens} tokens. */
     public static Parsers cbor(int maxTokens) {
-        return new Parsers(CBORFactory.builder().disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW).streamReadConstraints(LIMITS.rebuild().maxTokenCount(maxTokens).build()).build());
+        return new Parsers(CBORFactory.builder()
+                .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                .streamReadConstraints(LIMITS.rebuild().maxTokenCount(maxTokens).build())
+                .build());
     }
 
     /** Returns a parser, which the caller closes. */
@@ -70,7 +82,8 @@ public final class Parsers {
             return readDocument(bytes);
         } catch (RuntimeException cause) {
             // Not only JacksonException: the JDK's number classes reject some corrupt input first.
-            throw ModelException.malformed("invalid " + factory.getFormatName() + ": " + String.valueOf(cause.getMessage()).replaceAll("\\s{1,8}at \\[Source: [^;]*; ", " at ["));
+            throw ModelException.malformed("invalid " + factory.getFormatName() + ": "
+                    + String.valueOf(cause.getMessage()).replaceAll("\\s{1,8}at \\[Source: [^;]*; ", " at ["));
         }
     }
 

@@ -1,15 +1,20 @@
 package io.grape.model;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -21,12 +26,8 @@ public final class Payloads {
     /** Maximum number of objects and arrays in a payload. Each takes up to 200 bytes of heap when parsed. */
     public static final int MAX_CONTAINERS = 250_000;
 
-    /** The parser's hash seed differs between processes, so failing on collisions would make replicas disagree. */
-    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-            .build());
-
-    private static final ObjectReader STRICT = JSON.reader().with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final Parsers PARSERS = Parsers.json();
 
     private Payloads() {}
 
@@ -46,7 +47,7 @@ public final class Payloads {
             JsonNode tree = JSON.valueToTree(value);
             check(tree);
             // Reading the text back gives numbers the types that they have after storage, so that trees compare equal.
-            return JSON.readTree(JSON.writeValueAsBytes(tree));
+            return PARSERS.readDocument(JSON.writeValueAsBytes(tree));
         } catch (JacksonException cause) {
             throw ModelException.malformed("payload cannot be converted to JSON: " + cause.getOriginalMessage());
         }
@@ -63,7 +64,7 @@ public final class Payloads {
             return empty();
         }
         try {
-            if (JSON.readTree(json) instanceof ObjectNode payload) {
+            if (PARSERS.readDocument(json) instanceof ObjectNode payload) {
                 return payload;
             }
         } catch (JacksonException cause) {
@@ -83,11 +84,53 @@ public final class Payloads {
             if (!text.stripLeading().startsWith("{") || text.indexOf(0) >= 0) {
                 throw notAnObject();
             }
-            check(STRICT.readTree(json));
+            checkTokens(json);
         } catch (CharacterCodingException cause) {
             throw ModelException.malformed("payload is not UTF-8; send a JSON object, with binary data in Base64");
         } catch (JacksonException cause) {
             throw ModelException.malformed("payload is not valid JSON: " + cause.getOriginalMessage());
+        }
+    }
+
+    /** Does the work of {@link #check} without a tree, which can be dozens of times larger than the text. */
+    private static void checkTokens(byte[] json) {
+        Deque<Set<String>> names = new ArrayDeque<>();
+        ModelException firstViolation = null;
+        long containers = 0;
+        try (JsonParser parser = PARSERS.open(json, 0, json.length)) {
+            do {
+                JsonToken token = parser.nextToken();
+                if (token.isStructStart()) {
+                    containers++;
+                    names.push(new HashSet<>());
+                } else if (token.isStructEnd()) {
+                    names.pop();
+                } else if (token == JsonToken.PROPERTY_NAME && !names.element().add(parser.currentName())) {
+                    throw ModelException.malformed("payload is not valid JSON: the key "
+                            + Checks.quote(parser.currentName()) + " is repeated");
+                }
+                // A syntax error takes precedence, even if it comes later.
+                firstViolation = firstViolation != null ? firstViolation : findViolation(parser, names.size());
+            } while (!names.isEmpty());
+            Parsers.requireEnd(parser);
+        }
+        if (firstViolation != null) {
+            throw firstViolation;
+        }
+        checkContainers(containers);
+    }
+
+    private static @Nullable ModelException findViolation(JsonParser parser, int depth) {
+        try {
+            switch (parser.currentToken()) {
+                case START_OBJECT, START_ARRAY -> Checks.range("payload depth", depth, 1, MAX_DEPTH);
+                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Checks.finite("payload number", parser.getNumberValue());
+                case VALUE_STRING -> checkUnicode(parser.getString());
+                default -> {}
+            }
+            return null;
+        } catch (ModelException violation) {
+            return violation;
         }
     }
 
@@ -100,9 +143,35 @@ public final class Payloads {
         return payload.isEmpty() ? new byte[0] : JSON.writeValueAsBytes(payload);
     }
 
+    /**
+     * Returns the stored form, after checking that {@link #parse} can read it.
+     *
+     * @param sizeCheck receives the growing size in bytes before the memory is allocated, and may throw
+     * @throws JacksonException if a key or number exceeds the parser's limits, which the generator does not have
+     */
+    public static byte[] toReadableBytes(ObjectNode payload, IntConsumer sizeCheck) {
+        if (payload.isEmpty()) {
+            return new byte[0];
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                sizeCheck.accept(count + length);
+                super.write(bytes, offset, length);
+            }
+        };
+        JSON.writeValue(out, payload);
+        byte[] json = out.toByteArray();
+        try (JsonParser parser = PARSERS.open(json, 0, json.length)) {
+            parser.nextToken();
+            parser.skipChildren();
+        }
+        return json;
+    }
+
     /** Checks that {@code value} holds only JSON types, finite numbers and valid Unicode, within the limits of this class. */
     public static void check(JsonNode value) {
-        Checks.range("number of objects and arrays in a payload", check(value, 1), 0, MAX_CONTAINERS);
+        checkContainers(check(value, 1));
     }
 
     /** Returns the number of objects and arrays. */
@@ -123,6 +192,10 @@ public final class Payloads {
                     "payload holds a " + value.getNodeType() + " value, which JSON lacks; convert it to a string");
         }
         return containers;
+    }
+
+    private static void checkContainers(long count) {
+        Checks.range("number of objects and arrays in a payload", count, 0, MAX_CONTAINERS);
     }
 
     /** A JSON escape can express half of a surrogate pair, but the UTF-8 of a facet or group key cannot. */

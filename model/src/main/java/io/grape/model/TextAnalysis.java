@@ -186,6 +186,13 @@ public record TextAnalysis(
                 stemmer);
     }
 
+    /** Returns whether the word and prefix tokenizers keep a code point. */
+    public static boolean isAlphanumeric(int codePoint) {
+        return Character.isAlphabetic(codePoint)
+                || Character.isDigit(codePoint)
+                || Character.getType(codePoint) == Character.OTHER_NUMBER;
+    }
+
     private static void checkLanguage(String language) {
         if (!LANGUAGES.contains(language)) {
             throw ModelException.badRequest(

@@ -92,5 +92,4 @@ public final class Trees {
             throw ModelException.malformed("the value cannot be encoded: " + cause.getOriginalMessage());
         }
     }
-
-    }
+}

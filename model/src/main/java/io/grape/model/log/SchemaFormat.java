@@ -204,8 +204,7 @@ final class SchemaFormat {
 
     static SchemaChange change(Input in) {
         return switch (in.get("change").string()) {
-            case "add_vector" ->
-                new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node()));
+            case "add_vector" -> new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node()));
             case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
             case "configure_vector" ->
                 new SchemaChange.ConfigureVector(

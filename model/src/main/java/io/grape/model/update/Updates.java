@@ -126,21 +126,16 @@ public final class Updates {
      * @throws ModelException if the payload is too large or too deep, or could not be read back
      */
     public static byte[] storedForm(String owner, ObjectNode payload) {
-        byte[] json;
         try {
             Payloads.check(payload);
-            json = Payloads.toBytes(payload);
-            if (json.length <= MAX_PAYLOAD_BYTES) {
-                // The parser limits the length of keys and numbers, which the generator does not.
-                Payloads.parse(json);
-            }
-        } catch (JacksonException cause) {
-            throw ModelException.malformed(owner + ": payload is not valid JSON: " + cause.getOriginalMessage());
         } catch (ModelException cause) {
             throw new ModelException(cause.code(), owner + ": " + cause.getMessage());
         }
-        checkPayloadSize(owner, json.length);
-        return json;
+        try {
+            return Payloads.toReadableBytes(payload, bytes -> checkPayloadSize(owner, bytes));
+        } catch (JacksonException cause) {
+            throw ModelException.malformed(owner + ": payload is not valid JSON: " + cause.getOriginalMessage());
+        }
     }
 
     /** Throws a {@link ModelException} with {@code PAYLOAD_TOO_LARGE} if {@code bytes} exceeds the limit. */

@@ -43,6 +43,7 @@ public final class ApiException extends RuntimeException {
                     INVALID_K,
                     INVALID_EF,
                     BATCH_TOO_LARGE,
+                    WRITE_TOO_EXPENSIVE,
                     EMPTY_BATCH,
                     MESSAGE_TOO_LARGE,
                     COLLECTION_LIMIT,

@@ -97,7 +97,8 @@ final class RequestDispatcher {
         this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes());
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
-        UpdateValidator updateValidator = new UpdateValidator();
+        UpdateValidator updateValidator =
+                new UpdateValidator(Runtime.getRuntime().maxMemory());
         this.admission = new AdmissionQueue(
                 context.admission(),
                 (update, group) -> updateValidator.validate(

@@ -84,6 +84,7 @@ public final class ErrorMessages {
             case NOT_FINITE -> "a vector contains NaN or an infinite value; the whole request was rejected";
             case INVALID_K -> "k must be between 1 and the node's configured maximum";
             case INVALID_EF -> "ef must be between 1 and 4096, or 0 for the default";
+            case WRITE_TOO_EXPENSIVE -> "the write would take too much time or heap; divide it into several";
             case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";
             case EMPTY_BATCH -> "the batch must contain at least one point";
             case PAYLOAD_TOO_LARGE -> "a payload exceeds the node's maximum payload size; make it smaller";

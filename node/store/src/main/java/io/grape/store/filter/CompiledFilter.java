@@ -1,5 +1,6 @@
 package io.grape.store.filter;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
@@ -7,6 +8,7 @@ import io.grape.model.PointId;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
+import io.grape.model.filter.GeoCost;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
@@ -14,11 +16,15 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.store.text.TextAnalyzer;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.DoublePredicate;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
@@ -30,7 +36,10 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A filter that is bound to a schema and tests single points. This class defines the meaning of every condition. The
- * result depends only on the filter, the schema and the point. Not thread-safe.
+ * result depends only on the filter, the schema, the point and the feature version. Not thread-safe.
+ *
+ * <p>Committed updates contain filters, so a condition may change its meaning only with a new feature version. Where a filter
+ * is compiled with an older meaning, it must clear {@link #agreesWithIndexes}.
  */
 public final class CompiledFilter {
     /** Cost of one condition, in the units of a work meter. */
@@ -44,9 +53,14 @@ public final class CompiledFilter {
     private final CollectionSchema schema;
     private final PayloadReader payloads = new PayloadReader();
     private final Map<TextAnalysis, TextAnalyzer> analyzers;
+    private final int featureVersion;
     private final Predicate<Subject> root;
+    private boolean agreesWithIndexes = true;
     /** The meter of the running test. */
     private WorkMeter meter = WorkMeter.UNLIMITED;
+
+    /** The arrays of the payload under test. */
+    private @Nullable SortedArrays sortedArrays;
 
     /** A point or a nested object. The payload is loaded when a condition first needs it. */
     private static final class Subject {
@@ -69,21 +83,32 @@ public final class CompiledFilter {
         }
     }
 
-    private CompiledFilter(Filter filter, CollectionSchema schema, Map<TextAnalysis, TextAnalyzer> analyzers) {
+    private CompiledFilter(
+            Filter filter, CollectionSchema schema, int featureVersion, Map<TextAnalysis, TextAnalyzer> analyzers) {
+        this.featureVersion = featureVersion;
         this.analyzers = analyzers;
         this.schema = schema;
         this.root = condition(filter, PathScope.ROOT);
     }
 
-    /** Compiles a filter. Every filter is valid for every schema. */
+    /** Compiles a filter for a read. Every filter is valid for every schema. */
     public static CompiledFilter compile(Filter filter, CollectionSchema schema) {
-        return compiler(schema).apply(filter);
+        return compiler(schema, FeatureVersion.LATEST).apply(filter);
     }
 
-    /** Returns a compiler for filters that one thread uses together. They share text analyzers, whose buffers can be large. */
-    public static Function<Filter, CompiledFilter> compiler(CollectionSchema schema) {
+    /**
+     * Returns a compiler for filters that one thread uses together. They share text analyzers, whose buffers can be large.
+     *
+     * @param featureVersion the {@link FeatureVersion} at the index of a log entry, or the latest for a read
+     */
+    public static Function<Filter, CompiledFilter> compiler(CollectionSchema schema, int featureVersion) {
         Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
-        return filter -> new CompiledFilter(filter, schema, analyzers);
+        return filter -> new CompiledFilter(filter, schema, featureVersion, analyzers);
+    }
+
+    /** Returns whether the filter means what it does in the latest feature version, which the indexes follow. */
+    public boolean agreesWithIndexes() {
+        return agreesWithIndexes;
     }
 
     /** Returns whether a live row matches. */
@@ -93,11 +118,13 @@ public final class CompiledFilter {
 
     /** Returns whether a live row matches, and charges the meter. */
     public boolean test(StoreView view, int row, WorkMeter meter) {
-        this.meter = meter;
-        return root.test(new Subject(
-                () -> new PointId(view.idHigh(row), view.idLow(row)),
-                () -> payloads.read(view, row, meter),
-                column -> view.hasVector(row, column)));
+        return run(
+                new Subject(
+                        () -> new PointId(view.idHigh(row), view.idLow(row)),
+                        () -> payloads.read(view, row, meter),
+                        column -> view.hasVector(row, column)),
+                new SortedArrays(),
+                meter);
     }
 
     /**
@@ -108,8 +135,30 @@ public final class CompiledFilter {
      */
     public boolean test(
             long idHigh, long idLow, Supplier<? extends JsonNode> payload, IntPredicate hasColumn, WorkMeter meter) {
-        this.meter = meter;
-        return root.test(new Subject(() -> new PointId(idHigh, idLow), payload, hasColumn));
+        return test(idHigh, idLow, payload, hasColumn, new SortedArrays(), meter);
+    }
+
+    /** Tests a point whose payload other filters test too, sharing its sorted arrays with them. */
+    public boolean test(
+            long idHigh,
+            long idLow,
+            Supplier<? extends JsonNode> payload,
+            IntPredicate hasColumn,
+            SortedArrays arrays,
+            WorkMeter meter) {
+        return run(new Subject(() -> new PointId(idHigh, idLow), payload, hasColumn), arrays, meter);
+    }
+
+    private boolean run(Subject point, SortedArrays arrays, WorkMeter testMeter) {
+        sortedArrays = arrays;
+        meter = testMeter;
+        try {
+            return root.test(point);
+        } finally {
+            // Both can refer to the payload, and a batch has thousands of filters.
+            sortedArrays = null;
+            meter = WorkMeter.UNLIMITED;
+        }
     }
 
     private Predicate<Subject> condition(Filter filter, PathScope scope) {
@@ -123,7 +172,7 @@ public final class CompiledFilter {
     private Predicate<Subject> unmeteredCondition(Filter filter, PathScope scope) {
         return switch (filter) {
             case Filter.And and -> atLeast(and.filters().size(), and.filters(), scope);
-            case Filter.Or or -> atLeast(1, or.filters(), scope);
+            case Filter.Or or -> atLeast(1, mergeEqualities(or.filters()), scope);
             case Filter.AtLeast some -> atLeast(some.count(), some.filters(), scope);
             case Filter.Not not -> condition(not.filter(), scope).negate();
             case Filter.HasId hasId -> {
@@ -141,20 +190,35 @@ public final class CompiledFilter {
                     payloads.require(field.path());
                 }
                 Predicate<List<JsonNode>> test = fieldCondition(field, scope);
-                yield point -> test.test(charge(field.path().values(point.payload()), 1));
+                yield point -> {
+                    List<JsonNode> values = field.path().values(point.payload());
+                    meter.charge((long) VALUE_COST * values.size());
+                    return test.test(values);
+                };
             }
         };
     }
 
-    /** Charges for examining the values, and returns them. */
-    private List<JsonNode> charge(List<JsonNode> values, long costPerCharacter) {
-        long cost = 0;
-        for (JsonNode value : FieldValues.flatten(values)) {
-            cost += VALUE_COST
-                    + (value.isString() ? costPerCharacter * value.stringValue().length() : 0);
+    /** Turns alternative equalities on one path into one set lookup, so that their number does not multiply a scan. */
+    private static List<Filter> mergeEqualities(List<Filter> alternatives) {
+        // Strings as keys keep the map fast if a client chooses paths with equal hashes.
+        Map<String, List<Filter.Match>> byTypeAndPath = new LinkedHashMap<>();
+        List<Filter> merged = new ArrayList<>();
+        for (Filter filter : alternatives) {
+            if (filter instanceof Filter.Match match && !(match.value() instanceof Boolean)) {
+                byTypeAndPath
+                        .computeIfAbsent(match.value().getClass() + " " + match.path(), _ -> new ArrayList<>())
+                        .add(match);
+            } else {
+                merged.add(filter);
+            }
         }
-        meter.charge(cost);
-        return values;
+        for (List<Filter.Match> matches : byTypeAndPath.values()) {
+            merged.add(new Filter.MatchAny(
+                    matches.getFirst().path(),
+                    matches.stream().map(Filter.Match::value).toList()));
+        }
+        return merged;
     }
 
     private Predicate<Subject> atLeast(int count, List<Filter> filters, PathScope scope) {
@@ -171,15 +235,13 @@ public final class CompiledFilter {
 
     private Predicate<List<JsonNode>> fieldCondition(Filter.OnField field, PathScope scope) {
         return switch (field) {
-            case Filter.Match match -> anyElement(isOneOf(List.of(match.value())));
-            case Filter.MatchAny any -> anyElement(isOneOf(any.values()));
+            case Filter.Match match -> equalsAny(List.of(match.value()));
+            case Filter.MatchAny any -> equalsAny(any.values());
             case Filter.MatchExcept except ->
                 anyElement(isOneOf(except.values()).or(JsonNode::isNull).negate());
             case Filter.MatchPrefix prefix -> anyString(stored -> stored.startsWith(prefix.prefix()));
             case Filter.MatchText text -> text(text, scope);
-            case Filter.Range range ->
-                anyElement(value -> value.isNumber()
-                        && within(range.bounds(), bound -> Double.compare(FieldValues.toDouble(value), bound + 0.0)));
+            case Filter.Range range -> range(range.bounds());
             case Filter.DatetimeRange range ->
                 anyElement(value -> {
                     Long micros = FieldValues.toMicros(value);
@@ -194,10 +256,12 @@ public final class CompiledFilter {
             }
             case Filter.IsEmpty _ -> FieldValues::isEmpty;
             case Filter.IsNull isNull ->
-                values -> FieldValues.any(isNull.inArrays() ? FieldValues.flatten(values) : values, JsonNode::isNull);
+                isNull.inArrays() ? anyElement(JsonNode::isNull) : values -> FieldValues.any(values, JsonNode::isNull);
             case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _ -> {
                 GeoShape shape = GeoShape.of(field);
+                long cost = (long) VALUE_COST * GeoCost.testsPerLocation(field);
                 yield anyElement(value -> {
+                    meter.charge(cost);
                     GeoPoint point = GeoPoint.from(value);
                     return point != null && shape.contains(point);
                 });
@@ -212,9 +276,39 @@ public final class CompiledFilter {
         if (index == null || index.type() != IndexType.TEXT) {
             return anyString(TextConditions.substring(text));
         }
-        Predicate<List<JsonNode>> test =
-                TextConditions.tokens(text, analyzers.computeIfAbsent(index.analysis(), TextAnalyzer::new));
-        return values -> test.test(charge(values, ANALYSIS_COST));
+        agreesWithIndexes &= featureVersion >= TextAnalyzer.lastChange(index.analysis());
+        TextAnalyzer analyzer =
+                analyzers.computeIfAbsent(index.analysis(), options -> new TextAnalyzer(options, featureVersion));
+        Supplier<Predicate<String>> tests = TextConditions.tokens(text, analyzer, cost -> meter.charge(cost));
+        return values -> {
+            Predicate<String> test = tests.get();
+            return scan(values, ANALYSIS_COST, value -> value.isString() && test.test(value.stringValue()));
+        };
+    }
+
+    private Predicate<List<JsonNode>> equalsAny(List<Object> operands) {
+        Predicate<JsonNode> test = isOneOf(operands);
+        return values -> {
+            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values);
+            if (sorted == null || operands.size() > values.getFirst().size()) {
+                return scan(values, 1, test);
+            }
+            meter.charge((long) CONDITION_COST * operands.size());
+            return operands.stream().anyMatch(sorted::contains);
+        };
+    }
+
+    private Predicate<List<JsonNode>> range(Bounds<Double> bounds) {
+        DoublePredicate lower = number ->
+                (bounds.gt() == null || number > bounds.gt()) && (bounds.gte() == null || number >= bounds.gte());
+        DoublePredicate upper = number ->
+                (bounds.lt() == null || number < bounds.lt()) && (bounds.lte() == null || number <= bounds.lte());
+        DoublePredicate both = lower.and(upper);
+        Predicate<JsonNode> test = value -> value.isNumber() && both.test(FieldValues.toDouble(value));
+        return values -> {
+            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values);
+            return sorted == null ? scan(values, 1, test) : sorted.hasNumber(lower, upper);
+        };
     }
 
     private Predicate<List<JsonNode>> nested(Filter.Nested nested, PathScope scope) {
@@ -224,23 +318,38 @@ public final class CompiledFilter {
                 element.isObject() && inner.test(new Subject(() -> PointId.of(0), () -> element, _ -> false));
         Predicate<JsonNode> test = nested.path().steps().getLast() instanceof PayloadPath.Each
                 ? matches
-                : value -> value.isArray() && value.valueStream().anyMatch(matches);
+                : value -> value.isArray() && scan(List.of(value), 0, matches);
         return values -> FieldValues.any(values, test);
     }
 
-    private static Predicate<List<JsonNode>> anyElement(Predicate<JsonNode> test) {
-        return values -> FieldValues.any(FieldValues.flatten(values), test);
+    /** Returns whether some value or array element passes a test, and charges for each one that is examined. */
+    private boolean scan(List<JsonNode> values, long costPerCharacter, Predicate<JsonNode> test) {
+        return FieldValues.anyElement(values, value -> {
+            meter.charge(VALUE_COST
+                    + (value.isString() ? costPerCharacter * value.stringValue().length() : 0));
+            return test.test(value);
+        });
     }
 
-    private static Predicate<List<JsonNode>> anyString(Predicate<String> test) {
+    private Predicate<List<JsonNode>> anyElement(Predicate<JsonNode> test) {
+        return values -> scan(values, 1, test);
+    }
+
+    private Predicate<List<JsonNode>> anyString(Predicate<String> test) {
         return anyElement(value -> value.isString() && test.test(value.stringValue()));
     }
 
     private static Predicate<JsonNode> isOneOf(List<Object> operands) {
+        if (operands.isEmpty()) {
+            return _ -> false;
+        }
         Set<Object> set = new HashSet<>(operands);
-        return value -> (value.isString() && set.contains(value.stringValue()))
-                || (value.isBoolean() && set.contains(value.booleanValue()))
-                || (FieldValues.isLong(value) && set.contains(value.longValue()));
+        // The set would compare a key of another type with every operand that has the same hash.
+        Class<?> type = operands.getFirst().getClass();
+        return value -> {
+            Object key = FieldValues.equalityKey(value);
+            return type.isInstance(key) && set.contains(key);
+        };
     }
 
     private static <T> boolean within(Bounds<T> bounds, ToIntFunction<T> compareTo) {

@@ -43,6 +43,31 @@ public final class FieldValues {
         return false;
     }
 
+    /** Returns whether some result of {@link #flatten} passes a test, without copying the arrays. */
+    static boolean anyElement(List<JsonNode> values, Predicate<JsonNode> test) {
+        for (JsonNode value : values) {
+            boolean isArray = value.isArray();
+            int length = isArray ? value.size() : 1;
+            for (int i = 0; i < length; i++) {
+                if (test.test(isArray ? value.get(i) : value)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the String, Long or Boolean that a value equals in a match condition, or null if there is none. */
+    static @Nullable Object equalityKey(JsonNode value) {
+        if (value.isString()) {
+            return value.stringValue();
+        }
+        if (value.isBoolean()) {
+            return value.booleanValue();
+        }
+        return isLong(value) ? Long.valueOf(value.longValue()) : null;
+    }
+
     /** Returns whether a value is a signed 64-bit integer, written without a fraction or exponent. */
     public static boolean isLong(JsonNode value) {
         return value.isIntegralNumber() && value.canConvertToLong();

@@ -1,5 +1,6 @@
 package io.grape.store.filter;
 
+import io.grape.model.Parsers;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.vectors.model.Row;
@@ -9,11 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.TokenStreamFactory;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,15 +23,10 @@ public final class PayloadReader {
     public static final int COST_PER_BYTE = 16;
 
     /** Stored payloads were validated when they were written, so none of the parser's own limits may reject them. */
-    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNameLength(Integer.MAX_VALUE)
-                            .maxNumberLength(Integer.MAX_VALUE)
-                            .build())
-                    .build())
-            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
+    private static final Parsers JSON = Parsers.json(StreamReadConstraints.builder()
+            .maxNameLength(Integer.MAX_VALUE)
+            .maxNumberLength(Integer.MAX_VALUE)
+            .build());
 
     private final Set<String> members = new HashSet<>();
     private final Row stored = new Row();
@@ -63,7 +55,7 @@ public final class PayloadReader {
     }
 
     private void parse(int length, ObjectNode payload) {
-        try (JsonParser parser = JSON.createParser(stored.array(), stored.offset(Row.PAYLOAD), length)) {
+        try (JsonParser parser = JSON.open(stored.array(), stored.offset(Row.PAYLOAD), length)) {
             parser.nextToken();
             // Reads to the end, because the last of several members with the same name is the one that counts.
             for (String name = parser.nextName(); name != null; name = parser.nextName()) {
@@ -82,7 +74,7 @@ public final class PayloadReader {
         return switch (parser.currentToken()) {
             case VALUE_NULL -> nodes.nullNode();
             case VALUE_STRING -> nodes.stringNode(parser.getString());
-            default -> parser.<JsonNode>readValueAsTree();
+            default -> Parsers.readValue(parser);
         };
     }
 }

@@ -2,69 +2,62 @@ package io.grape.store.filter;
 
 import io.grape.model.filter.Filter;
 import io.grape.store.text.TextAnalyzer;
+import io.grape.vectors.query.WorkMeter;
+import java.util.HashSet;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** Compiles text conditions into tests of the strings at a path. */
 final class TextConditions {
     private static final Pattern WHITESPACE = Pattern.compile("\\p{IsWhite_Space}+");
 
+    /** Up to this total length, the JDK's vectorized search is faster, although its worst case is a product. */
+    private static final int MAX_DIRECT_SEARCH_CHARS = 32;
+
     private TextConditions() {}
 
     /** Returns the test of one string for a field without a text index. */
     static Predicate<String> substring(Filter.MatchText condition) {
+        String text = condition.text();
+        boolean isShort = text.length() <= MAX_DIRECT_SEARCH_CHARS;
         if (condition.mode() != Filter.TextMode.ANY) {
-            return stored -> stored.contains(condition.text());
+            return isShort ? stored -> stored.contains(text) : new SubstringMatcher(List.of(text))::occursIn;
         }
         List<String> words = WHITESPACE
-                .splitAsStream(condition.text())
+                .splitAsStream(text)
                 .filter(word -> !word.isEmpty())
                 .distinct()
                 .toList();
-        return stored -> words.stream().anyMatch(stored::contains);
+        return isShort ? stored -> words.stream().anyMatch(stored::contains) : new SubstringMatcher(words)::occursIn;
     }
 
-    /** Returns the test of all values for a field with a text index. A query without tokens matches nothing. */
-    static Predicate<List<JsonNode>> tokens(Filter.MatchText condition, TextAnalyzer analyzer) {
+    /**
+     * Returns a source of tests for a field with a text index. Each test receives the strings of one field in turn, and
+     * passes once they meet the condition. A query without tokens matches nothing.
+     */
+    static Supplier<Predicate<String>> tokens(Filter.MatchText condition, TextAnalyzer analyzer, WorkMeter meter) {
         List<String> query = analyzer.queryTokens(condition.text());
         boolean prefixes = analyzer.matchesPrefixes();
         if (query.isEmpty()) {
-            return _ -> false;
+            return () -> _ -> false;
         }
-        return values -> {
-            Stream<List<String>> strings = FieldValues.flatten(values).stream()
-                    .filter(JsonNode::isString)
-                    .map(value -> analyzer.documentTokens(value.stringValue()));
-            if (condition.mode() == Filter.TextMode.PHRASE) {
-                return strings.anyMatch(stored -> containsPhrase(stored, query, prefixes));
-            }
-            TreeSet<String> stored = new TreeSet<>();
-            strings.forEach(stored::addAll);
-            Predicate<String> occurs = token -> matches(stored.ceiling(token), token, prefixes);
-            return condition.mode() == Filter.TextMode.ALL
-                    ? query.stream().allMatch(occurs)
-                    : query.stream().anyMatch(occurs);
+        if (condition.mode() == Filter.TextMode.PHRASE) {
+            PhraseMatcher phrase = new PhraseMatcher(query, prefixes, meter);
+            return () -> stored -> phrase.occursIn(stored, analyzer);
+        }
+        Trie words = new Trie(query);
+        int required = condition.mode() == Filter.TextMode.ALL ? words.wordCount() : 1;
+        return () -> {
+            Set<Integer> found = new HashSet<>();
+            IntConsumer add = found::add;
+            return stored -> analyzer.anyDocumentToken(stored, token -> {
+                words.match(token, prefixes, add);
+                return found.size() >= required;
+            });
         };
-    }
-
-    private static boolean containsPhrase(List<String> stored, List<String> phrase, boolean prefixes) {
-        for (int start = 0; start + phrase.size() <= stored.size(); start++) {
-            int matched = 0;
-            while (matches(stored.get(start + matched), phrase.get(matched), prefixes)) {
-                if (++matched == phrase.size()) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private static boolean matches(@Nullable String stored, String token, boolean prefixes) {
-        return stored != null && (prefixes ? stored.startsWith(token) : stored.equals(token));
     }
 }

@@ -53,6 +53,12 @@ final class DocumentBuilder {
     static final String ROW = "row";
     static final String FINGERPRINT = "fingerprint";
 
+    /**
+     * Maximum distinct values and tokens in a document, each of which takes hundreds of bytes of heap. A field that does not
+     * fit gets {@link Flag#RECHECK} instead.
+     */
+    private static final int MAX_VALUES = 1 << 16;
+
     private static final int FORMAT_VERSION = 1;
     private static final FieldType TOKENS = streamType(IndexOptions.DOCS);
     private static final FieldType WEIGHTS = streamType(IndexOptions.DOCS_AND_FREQS_AND_POSITIONS);
@@ -64,6 +70,7 @@ final class DocumentBuilder {
     private final Map<String, TermStream> streams = new HashMap<>();
     private final List<IndexableField> document = new ArrayList<>();
     private final Row stored = new Row();
+    private int remainingValues;
 
     DocumentBuilder(IndexLayout layout) {
         this.layout = layout;
@@ -88,6 +95,7 @@ final class DocumentBuilder {
     /** Returns the document of a live row, which is valid until the next call. */
     List<IndexableField> build(StoreView view, int row) {
         document.clear();
+        remainingValues = MAX_VALUES;
         document.add(new IntPoint(ROW, row));
         document.add(new NumericDocValuesField(ROW, row));
         document.add(new NumericDocValuesField(FINGERPRINT, fingerprint(view, row)));
@@ -109,14 +117,15 @@ final class DocumentBuilder {
         for (JsonNode element : elements) {
             nulls += element.isNull() ? 1 : 0;
             Object value = field.convert(element);
-            if (value != null) {
+            if (value != null && distinct.size() <= remainingValues) {
                 distinct.add(value);
             }
             // Conditions that use this index also apply to these values.
             recheck |= (field.type() == IndexType.INTEGER && element.isNumber() && !FieldValues.isLong(element))
                     || (field.type() == IndexType.UUID && element.isString() && value == null);
         }
-        recheck |= !(field.type() == IndexType.TEXT ? addTokens(field, distinct) : addValues(field.name(), distinct));
+        recheck |= distinct.size() > remainingValues
+                || !(field.type() == IndexType.TEXT ? addTokens(field, distinct) : addValues(field.name(), distinct));
         addFlag(field.name(), Flag.RECHECK, recheck);
         addFlag(field.name(), Flag.MISSING, distinct.isEmpty());
         addFlag(field.name(), Flag.EMPTY, FieldValues.isEmpty(values));
@@ -127,6 +136,7 @@ final class DocumentBuilder {
 
     /** Returns false if a value had to be omitted. */
     private boolean addValues(String name, Set<Object> values) {
+        remainingValues -= values.size();
         boolean complete = true;
         for (Object value : values) {
             switch (value) {
@@ -143,8 +153,15 @@ final class DocumentBuilder {
     /** Returns false if a token had to be omitted. */
     private boolean addTokens(IndexedField field, Set<Object> strings) {
         TextAnalyzer analyzer = analyzers.computeIfAbsent(field.analysis(), TextAnalyzer::new);
-        List<String> tokens = new ArrayList<>();
-        strings.forEach(text -> tokens.addAll(analyzer.documentTokens((String) text)));
+        Set<String> distinct = new HashSet<>();
+        for (Object text : strings) {
+            if (analyzer.anyDocumentToken(
+                    (String) text, token -> distinct.add(token) && distinct.size() > remainingValues)) {
+                return false;
+            }
+        }
+        remainingValues -= distinct.size();
+        List<String> tokens = new ArrayList<>(distinct);
         boolean complete = !tokens.removeIf(token -> !IndexedField.isTerm(token));
         TermStream stream = streams.computeIfAbsent(field.name(), _ -> new TermStream());
         stream.set(tokens.size(), i -> stream.term.setBytesRef(new BytesRef(tokens.get(i))));
@@ -200,6 +217,8 @@ final class DocumentBuilder {
         @Override
         public boolean incrementToken() {
             if (remaining == 0) {
+                // The stream is reused, and must not retain the terms.
+                setAttributes = _ -> {};
                 return false;
             }
             clearAttributes();

@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
@@ -7,6 +8,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.store.filter.FieldValues;
+import io.grape.store.text.TextAnalyzer;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,11 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
         List<Integer> lengths =
                 index.analysis().stopwords().stream().map(String::length).toList();
         String definition = index.type() + " " + path + " " + lengths + index.analysis();
+        int tokenVersion = TextAnalyzer.lastChange(index.analysis());
+        if (tokenVersion > FeatureVersion.INITIAL) {
+            // Makes an upgrade rebuild the indexes whose tokens have changed.
+            definition += " " + tokenVersion;
+        }
         ByteBuffer bytes = ByteBuffer.allocate(definition.length() * Character.BYTES);
         bytes.asCharBuffer().put(definition);
         return new IndexedField(

@@ -1,5 +1,6 @@
 package io.grape.store.stage;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Checks;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
@@ -37,7 +38,7 @@ final class FormulaScorer implements IntToDoubleFunction {
         this.context = context;
         this.formula = formula;
         this.prefetched = prefetched;
-        compiler = CompiledFilter.compiler(context.schema());
+        compiler = CompiledFilter.compiler(context.schema(), FeatureVersion.LATEST);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
@@ -19,7 +20,7 @@ import io.grape.model.schema.VectorSpec;
 import java.util.List;
 
 /**
- * Handles the requests that change the catalog. Anything that depends on the catalog is checked only when the entry is
+ * Handles the requests that change the catalog. Whether a change fits the catalog is checked only when the entry is
  * applied, so that a retry of a successful request receives its recorded outcome.
  */
 final class CatalogHandler implements WriteHandler {
@@ -28,11 +29,23 @@ final class CatalogHandler implements WriteHandler {
         void applyTo(CatalogEditor editor);
     }
 
+    private record Alter(int collectionId, List<SchemaChange> changes) implements Edit {
+        @Override
+        public void applyTo(CatalogEditor editor) {
+            editor.alter(collectionId, changes);
+        }
+    }
+
     @Override
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
-            decode(request, limits.node().maxDimension());
+            Edit edit = decode(request, limits.node().maxDimension());
+            Collection target = state.catalog().byId(request.collectionId());
+            if (edit instanceof Alter alter && target != null) {
+                CatalogCost.checkChanges(
+                        alter.changes().size(), (long) target.encodedDefinition().length + request.length());
+            }
             return ErrorCode.OK;
         } catch (GrapeException invalid) {
             return reject(request, invalid);
@@ -48,6 +61,9 @@ final class CatalogHandler implements WriteHandler {
             // The configured maximum may differ between replicas, so only the leader checks it.
             decode(request, Vector.MAX_DIMENSION).applyTo(editor);
             entry = editor.finish();
+            if (entry != null && state.featureVersion() >= FeatureVersion.RELEASE_0_3) {
+                CatalogCost.checkValues(state.catalog(), entry);
+            }
         } catch (GrapeException rejected) {
             outcome.finishRejected(reject(request, rejected));
             return;
@@ -84,10 +100,11 @@ final class CatalogHandler implements WriteHandler {
                         checkDimension(add.spec(), maxDimension);
                     }
                 }
-                yield editor -> editor.alter(id, changes);
+                yield new Alter(id, changes);
             }
             case UPDATE_ALIASES -> {
-                List<AliasAction> actions = LogDecoder.aliasActions(request.decode(new UpdateAliasesDecoder()).actions());
+                List<AliasAction> actions = LogDecoder.aliasActions(
+                        request.decode(new UpdateAliasesDecoder()).actions());
                 yield editor -> editor.updateAliases(actions);
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");

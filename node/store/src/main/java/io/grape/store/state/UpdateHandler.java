@@ -77,7 +77,7 @@ final class UpdateHandler implements WriteHandler {
         decoder.getOperations(body, 0, body.length);
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(LogDecoder.updates(body), collection.schema());
+            batch = new CompiledBatch(LogDecoder.updates(body), collection.schema(), state.featureVersion());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;

@@ -7,6 +7,7 @@ import io.grape.model.filter.Filter;
 import io.grape.store.index.PayloadSearcher;
 import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
+import io.grape.store.update.RewriteBudget;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
@@ -47,6 +48,7 @@ final class UpdateTask implements EntryTask {
     private final RoaringBitmap candidateRows = new RoaringBitmap();
     private final RoaringBitmap changedRows = new RoaringBitmap();
     private final Iterator<Filter> filters;
+    private final RewriteBudget budget;
 
     private Phase phase = Phase.DRY_RUN;
     private Iterator<PointId> listedIds;
@@ -75,6 +77,7 @@ final class UpdateTask implements EntryTask {
         this.index = index;
         this.state = state;
         this.outcome = outcome;
+        budget = new RewriteBudget(state.featureVersion());
         filters = batch.filters().iterator();
         listedIds = batch.listedIds().iterator();
     }
@@ -90,7 +93,7 @@ final class UpdateTask implements EntryTask {
             if (current == null) {
                 startNextPoint();
             } else {
-                cost += phase == Phase.DRY_RUN ? check(current) : write(current);
+                cost += phase == Phase.DRY_RUN ? checkWithinBudget(current) : write(current);
             }
         }
         return phase == Phase.DONE;
@@ -141,12 +144,28 @@ final class UpdateTask implements EntryTask {
     }
 
     private void start(PointId id, StoreView view, int row) {
-        // Replicas may hold their rows in different orders, so they all report the error of the lowest id.
-        if (errorId == null || id.compareTo(errorId) < 0) {
+        if (budget.isEnforced() || precedesError(id)) {
             long version = state.commands().versionOf(collection.id(), id.high(), id.low(), index);
             draft = new PointDraft(id, view, row, version, scratch);
             steps = batch.steps(id).iterator();
         }
+    }
+
+    /** Replicas may hold their rows in different orders, so they all report the error of the lowest id. */
+    private boolean precedesError(PointId id) {
+        return errorId == null || id.compareTo(errorId) < 0;
+    }
+
+    /** An exhausted budget takes precedence over the errors of points, not all of which have been found yet. */
+    private long checkWithinBudget(PointDraft point) {
+        long excessBefore = RewriteBudget.excessBytes(point);
+        long cost = check(point);
+        GrapeException exhausted = budget.charge(RewriteBudget.excessBytes(point) - excessBefore);
+        if (exhausted != null) {
+            error = exhausted;
+            finishDryRun();
+        }
+        return cost;
     }
 
     /** Runs the point's next step or measures its result, and returns the cost. */
@@ -161,11 +180,13 @@ final class UpdateTask implements EntryTask {
                 changedRows.add(point.row());
             }
         } catch (GrapeException rejection) {
-            error = rejection;
-            errorId = point.id();
+            if (precedesError(point.id())) {
+                error = rejection;
+                errorId = point.id();
+            }
         }
         draft = null;
-        return scratch.encodedLength();
+        return point.finishStep() + scratch.encodedLength();
     }
 
     private void count(CompiledBatch.Outcome result) {

@@ -1,5 +1,6 @@
 package io.grape.store.text;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
@@ -23,11 +24,12 @@ public final class Bm25Embedder {
     /**
      * Returns the saturated, length-normalised frequency of each token.
      *
+     * @param featureVersion the {@link FeatureVersion} whose tokens are used
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
-    public static Vector.Sparse document(Vector.Text text) {
+    public static Vector.Sparse document(Vector.Text text, int featureVersion) {
         Bm25 options = text.options();
-        TextAnalyzer analyzer = new TextAnalyzer(options.analysis());
+        TextAnalyzer analyzer = new TextAnalyzer(options.analysis(), featureVersion);
         Map<Integer, Integer> counts = new HashMap<>();
         for (String token : analyzer.documentTokens(text.text())) {
             count(token, counts);

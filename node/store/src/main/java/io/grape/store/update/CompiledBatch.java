@@ -1,5 +1,6 @@
 package io.grape.store.update;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
@@ -31,6 +32,9 @@ import tools.jackson.databind.node.ObjectNode;
  * can be repeated on a new draft. Not thread-safe.
  */
 public final class CompiledBatch {
+    /** Cost of creating an analyzer, as the number of payload bytes that could be parsed in the same time. */
+    private static final long EMBEDDING_COST = 4096;
+
     /** What one step did to a point. */
     public enum Outcome {
         /** The point was not selected or did not meet the condition. */
@@ -52,6 +56,7 @@ public final class CompiledBatch {
     public record Step(int order, Function<PointDraft, Outcome> action) {}
 
     private final CollectionSchema schema;
+    private final int featureVersion;
     private final Function<Filter, CompiledFilter> compiler;
     private final Map<PointId, List<Step>> listedSteps = new LinkedHashMap<>();
     private final List<Step> filterSteps = new ArrayList<>();
@@ -59,10 +64,16 @@ public final class CompiledBatch {
     private final IdentityHashMap<ObjectNode, byte[]> storedPayloads = new IdentityHashMap<>();
     private final IdentityHashMap<Vector.Text, Vector> embeddings = new IdentityHashMap<>();
 
-    /** Compiles the operations; throws {@link GrapeException} if one does not fit the schema. */
-    public CompiledBatch(List<Update> operations, CollectionSchema schema) {
+    /**
+     * Compiles the operations.
+     *
+     * @param featureVersion the {@link FeatureVersion} at the entry's index, which defines their meaning
+     * @throws GrapeException if an operation does not fit the schema
+     */
+    public CompiledBatch(List<Update> operations, CollectionSchema schema, int featureVersion) {
+        this.featureVersion = featureVersion;
         this.schema = schema;
-        compiler = CompiledFilter.compiler(schema);
+        compiler = CompiledFilter.compiler(schema, featureVersion);
         for (int order = 0; order < operations.size(); order++) {
             Updates.checkVectors(operations.get(order), schema);
             add(order, operations.get(order));
@@ -74,7 +85,7 @@ public final class CompiledBatch {
         return listedSteps.keySet();
     }
 
-    /** Returns the selecting filters. An unlisted point can change only if its stored form matches one of them. */
+    /** Returns filters to look up in the indexes. An unlisted point can change only if its stored form matches one of them. */
     public List<Filter> filters() {
         return filters;
     }
@@ -115,7 +126,7 @@ public final class CompiledBatch {
                         ids.forEach(id -> addListed(id, order, draft -> change(draft, selecting)));
                     case Selector.Where(Filter filter) -> {
                         CompiledFilter compiled = compiler.apply(filter);
-                        filters.add(filter);
+                        filters.add(compiled.agreesWithIndexes() ? filter : Filter.all());
                         filterSteps.add(new Step(
                                 order, draft -> draft.matches(compiled) ? change(draft, selecting) : Outcome.SKIPPED));
                     }
@@ -192,10 +203,13 @@ public final class CompiledBatch {
             VectorColumn column = schema.column(name);
             draft.setVector(
                     column.id(),
-                    vector instanceof Vector.Text text
-                            ? embeddings.computeIfAbsent(text, Bm25Embedder::document)
-                            : column.check(draft.toString(), vector));
+                    vector instanceof Vector.Text text ? embed(draft, text) : column.check(draft.toString(), vector));
         });
+    }
+
+    private Vector embed(PointDraft draft, Vector.Text text) {
+        draft.addStepCost(EMBEDDING_COST + text.text().length());
+        return embeddings.computeIfAbsent(text, _ -> Bm25Embedder.document(text, featureVersion));
     }
 
     private static void requireExists(PointDraft draft) {

@@ -7,8 +7,10 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.update.Updates;
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -18,15 +20,25 @@ import tools.jackson.databind.node.LongNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Makes one change to a payload tree in place. Afterwards the tree shares nodes with the operation, so it must be
+ * Makes one change to a payload tree in place. Afterwards the tree shares nodes with the operation and within itself, so it must be
  * serialized instead of edited again.
  */
 final class PayloadEditor {
+    /** The number of bytes that looking up one name counts as. */
+    private static final int NAME_BYTES = 8;
+
     private final String owner;
     private final ObjectNode payload;
 
     /** A lower bound on the result's size. A path with {@code []} multiplies a change, which could exhaust the heap. */
     private long insertedBytes;
+
+    private long operandBytes;
+
+    /** By the number of remaining steps. Every element of an array gets the same new value, so it is built only once. */
+    private final Map<Integer, NewValue> newValues = new HashMap<>();
+
+    private record NewValue(JsonNode node, long insertedBytes) {}
 
     /** @param owner names the point in error messages */
     PayloadEditor(String owner, ObjectNode payload) {
@@ -34,11 +46,17 @@ final class PayloadEditor {
         this.payload = payload;
     }
 
+    /** Returns the bytes that the change has read from the operation or inserted, whichever is more. */
+    long processedBytes() {
+        return Math.max(operandBytes, insertedBytes);
+    }
+
     /** Merges members into the objects at a path. Values of the wrong type along the path are replaced. */
     void set(ObjectNode members, @Nullable PayloadPath path) {
         ObjectNode values = Payloads.empty().setAll(members);
         values.removeIf(JsonNode::isNull);
         int bytes = values.toString().length();
+        operandBytes += bytes + (long) NAME_BYTES * members.size();
         edit(payload, path == null ? List.of() : path.steps(), null, node -> {
             countInserted(bytes);
             ObjectNode target = node instanceof ObjectNode object ? object : Payloads.empty();
@@ -55,11 +73,16 @@ final class PayloadEditor {
                 throw wrongType(path, node, "a number");
             }
             if (number.isIntegralNumber() && delta instanceof Long) {
-                BigInteger sum = number.bigIntegerValue().add(BigInteger.valueOf(delta.longValue()));
-                if (sum.bitLength() >= Long.SIZE) {
+                try {
+                    return LongNode.valueOf(
+                            number.canConvertToLong()
+                                    ? Math.addExact(number.longValue(), delta.longValue())
+                                    : number.bigIntegerValue()
+                                            .add(BigInteger.valueOf(delta.longValue()))
+                                            .longValueExact());
+                } catch (ArithmeticException overflow) {
                     throw conflict(path, number + " + " + delta + " overflows a signed 64-bit integer");
                 }
-                return LongNode.valueOf(sum.longValue());
             }
             double sum = number.numberValue().doubleValue() + delta.doubleValue();
             if (!Double.isFinite(sum)) {
@@ -72,6 +95,7 @@ final class PayloadEditor {
     /** Appends to the arrays at a path. */
     void append(PayloadPath path, List<JsonNode> values) {
         int bytes = payload.arrayNode().addAll(values).toString().length();
+        operandBytes += bytes;
         edit(payload, path.steps(), path, node -> {
             if (!node.isArray() && !isAbsent(node)) {
                 throw wrongType(path, node, "an array");
@@ -84,6 +108,7 @@ final class PayloadEditor {
     /** Removes the members at a path. A final {@code []} empties the array, and a final index has no effect. */
     void delete(PayloadPath path) {
         List<PayloadPath.Step> steps = path.steps();
+        operandBytes += (long) NAME_BYTES * steps.size();
         List<JsonNode> parents = steps.size() == 1
                 ? List.of(payload)
                 : new PayloadPath(steps.subList(0, steps.size() - 1)).values(payload);
@@ -102,6 +127,28 @@ final class PayloadEditor {
      * @param strictPath if not null, a step that does not fit the stored value is an error about this path
      */
     private JsonNode edit(
+            JsonNode node,
+            List<PayloadPath.Step> steps,
+            @Nullable PayloadPath strictPath,
+            UnaryOperator<JsonNode> change) {
+        boolean needsObject = steps.isEmpty() || steps.getFirst() instanceof PayloadPath.Key;
+        boolean hasNeededType = needsObject ? node.isObject() : node.isArray();
+        boolean isReplaced = strictPath == null ? !hasNeededType : isAbsent(node);
+        if (!isReplaced) {
+            return applySteps(node, steps, strictPath, change);
+        }
+        NewValue known = newValues.get(steps.size());
+        if (known != null) {
+            countInserted(known.insertedBytes());
+            return known.node();
+        }
+        long before = insertedBytes;
+        JsonNode created = applySteps(node, steps, strictPath, change);
+        newValues.put(steps.size(), new NewValue(created, insertedBytes - before));
+        return created;
+    }
+
+    private JsonNode applySteps(
             JsonNode node,
             List<PayloadPath.Step> steps,
             @Nullable PayloadPath strictPath,
@@ -138,7 +185,7 @@ final class PayloadEditor {
         return node.isMissingNode() || node.isNull();
     }
 
-    private void countInserted(int bytes) {
+    private void countInserted(long bytes) {
         insertedBytes += bytes;
         Updates.checkPayloadSize(owner, insertedBytes);
     }

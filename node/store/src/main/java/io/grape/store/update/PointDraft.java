@@ -11,6 +11,7 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Updates;
 import io.grape.store.filter.CompiledFilter;
 import io.grape.store.filter.PayloadReader;
+import io.grape.store.filter.SortedArrays;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -30,6 +31,9 @@ public final class PointDraft {
 
     /** Upper estimate of the padding and metadata of each column in a row. */
     private static final int COLUMN_OVERHEAD_BYTES = 80;
+
+    /** What any change of the payload adds to {@link #rewrittenBytes}. */
+    private static final int CHANGE_BYTES = 64;
 
     /** The write that makes the store match the draft. */
     public enum Effect {
@@ -53,11 +57,14 @@ public final class PointDraft {
     private final Map<Integer, @Nullable Vector> vectors = new HashMap<>();
 
     private long version;
-    private long filterCost;
+    private long stepCost;
+    private long rewrittenBytes;
+    private int editedStoredBytes;
     private boolean isChanged;
     private boolean keepsStoredVectors;
     private byte @Nullable [] payloadBytes;
     private @Nullable ObjectNode payloadTree;
+    private final SortedArrays sortedArrays = new SortedArrays();
 
     /**
      * Starts from the stored point.
@@ -88,9 +95,24 @@ public final class PointDraft {
 
     /** Ends a step and returns its cost, as the number of payload bytes that could be parsed in the same time. */
     public long finishStep() {
-        long cost = filterCost / PayloadReader.COST_PER_BYTE + (payloadBytes == null ? 0 : payloadBytes.length);
-        filterCost = 0;
+        long cost = stepCost / PayloadReader.COST_PER_BYTE + (payloadBytes == null ? 0 : payloadBytes.length);
+        stepCost = 0;
         return cost;
+    }
+
+    /** Adds work that is comparable to parsing {@code bytes} of payload to the cost of the current step. */
+    void addStepCost(long bytes) {
+        stepCost += bytes * PayloadReader.COST_PER_BYTE;
+    }
+
+    /** Returns the bytes that the changes of the payload have read and written, including one that failed. */
+    long rewrittenBytes() {
+        return rewrittenBytes;
+    }
+
+    /** Returns the size of the stored payload if the first change edited it, otherwise 0. */
+    int editedStoredBytes() {
+        return editedStoredBytes;
     }
 
     long version() {
@@ -102,7 +124,9 @@ public final class PointDraft {
     }
 
     boolean matches(CompiledFilter filter) {
-        return exists() && filter.test(id.high(), id.low(), this::payload, this::hasVector, cost -> filterCost += cost);
+        return exists()
+                && filter.test(
+                        id.high(), id.low(), this::payload, this::hasVector, sortedArrays, cost -> stepCost += cost);
     }
 
     /** Removes the point with all its values. Setting a value creates it again. */
@@ -116,12 +140,23 @@ public final class PointDraft {
     void setPayload(byte[] json) {
         payloadBytes = json;
         payloadTree = null;
+        sortedArrays.clear();
+        rewrittenBytes += CHANGE_BYTES + json.length;
         markChanged();
     }
 
     void editPayload(Consumer<PayloadEditor> change) {
         String owner = toString();
-        change.accept(new PayloadEditor(owner, payload()));
+        if (rewrittenBytes == 0) {
+            editedStoredBytes = payloadBytes().length;
+        }
+        PayloadEditor editor = new PayloadEditor(owner, payload());
+        try {
+            change.accept(editor);
+        } finally {
+            rewrittenBytes += payloadBytes().length + editor.processedBytes();
+            addStepCost(editor.processedBytes());
+        }
         setPayload(Updates.storedForm(owner, payload()));
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,5 +106,20 @@ class CompiledFilterTest {
                 .isFalse();
 
         assertThat(charges.getSum()).isGreaterThan(100 * charges.getMax());
+    }
+
+    @Test
+    void alternativeEqualitiesCostOneLookupForEachType() {
+        Filter filter = Filter.anyOf(IntStream.range(0, 5_000)
+                .<Filter>mapToObj(i ->
+                        i % 2 == 0 ? Filter.field("a").eq(i) : Filter.field("a").eq("" + i))
+                .toList());
+        LongSummaryStatistics charges = new LongSummaryStatistics();
+
+        CompiledFilter.compile(filter, SCHEMA).test(0, 7, Payloads::empty, _ -> false, charges::accept);
+
+        assertThat(charges.getCount()).isLessThan(10);
+        assertThat(Stream.of("2", "3", "\"2\"", "\"3\"").filter(value -> matches(filter, value)))
+                .containsExactly("2", "\"3\"");
     }
 }

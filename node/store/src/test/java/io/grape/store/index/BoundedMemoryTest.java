@@ -3,10 +3,15 @@ package io.grape.store.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.filter.Filter;
+import io.grape.model.schema.IndexType;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BoundedMemoryTest {
     @Test
@@ -36,5 +41,26 @@ class BoundedMemoryTest {
         Filter large = Filter.not(Filter.field("a").eq("x".repeat(50_000)));
         cache.put("store", large, 1, 0);
         assertThat(cache.get("store", large)).isNull();
+    }
+
+    @Test
+    void rowWithTooManyValuesIsMatchedFromItsPayload(@TempDir Path directory) throws IOException {
+        List<Integer> numbers = IntStream.range(0, 70_000).boxed().toList();
+        try (var fixture = new IndexFixture(
+                directory,
+                IndexFixture.BASE_SCHEMA.withIndex("n", IndexType.INTEGER).withIndex("t", IndexType.TEXT))) {
+            fixture.store.put(IndexFixture.row(1, "{\"n\":%s,\"t\":\"%s\"}".formatted(numbers, numbers)));
+            fixture.store.publish();
+            fixture.task.indexBatch(1);
+
+            for (int n : List.of(69_999, 70_000)) {
+                for (Filter filter :
+                        List.of(Filter.field("n").eq(n), Filter.field("t").text("" + n))) {
+                    int matches = fixture.search(
+                            searcher -> searcher.select(filter).rows().getCardinality());
+                    assertThat(matches).isEqualTo(numbers.contains(n) ? 1 : 0);
+                }
+            }
+        }
     }
 }

@@ -71,7 +71,10 @@ public final class Requests {
 
     /** Encodes an update of shard 0, without a storage limit. */
     public Requests update(long client, long sequence, int collectionId, Update operation) {
-        byte[] body = UpdateBatches.join(List.of(UpdateBatches.encode(operation)));
+        return update(client, sequence, collectionId, UpdateBatches.join(List.of(UpdateBatches.encode(operation))));
+    }
+
+    public Requests update(long client, long sequence, int collectionId, byte[] body) {
         UpdateEncoder update = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, header);
         update.sessionId(SESSION)
                 .correlationId(sequence)

@@ -8,6 +8,7 @@ import io.grape.vectors.PointStoreConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.DirectBuffer;
 
 /** Runs a state machine on real stores and records each response as a line of text. */
 final class StateMachineFixture implements AutoCloseable {
@@ -39,9 +40,16 @@ final class StateMachineFixture implements AutoCloseable {
 
     /** Applies a command as the next entry and returns its response, or an empty string if there is none. */
     String apply(Requests request) {
+        return apply(request.buffer(), request.length());
+    }
+
+    String apply(DirectBuffer entry, int length) {
         index++;
         int before = replies.size();
-        machine.apply(index, EntryType.COMMAND.value(), request.buffer(), 0, request.length());
+        machine.apply(index, EntryType.COMMAND.value(), entry, 0, length);
+        while (machine.isApplying()) {
+            machine.resume();
+        }
         return replies.size() == before ? "" : replies.getLast();
     }
 

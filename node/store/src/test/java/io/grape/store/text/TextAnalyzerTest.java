@@ -2,9 +2,12 @@ package io.grape.store.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
+import io.grape.store.testing.GoldenFiles;
+import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
@@ -60,18 +63,38 @@ class TextAnalyzerTest {
         int[] indices = {156908512, 613153351};
         Vector.Text text = Vector.text("Hello, the foo won't just HELLO");
         double saturation = 1.2 * (0.25 + 0.75 * 3 / 256);
-        assertThat(Bm25Embedder.document(text)).isEqualTo(Vector.sparse(indices, new float[] {
+        assertThat(Bm25Embedder.document(text, FeatureVersion.LATEST)).isEqualTo(Vector.sparse(indices, new float[] {
             (float) (2.2 / (1 + saturation)), (float) (4.4 / (2 + saturation))
         }));
         assertThat(Bm25Embedder.query(text)).isEqualTo(Vector.sparse(indices, new float[] {1, 1}));
-        assertThat(Bm25Embedder.document(Vector.text("the")).indices()).isEmpty();
+        assertThat(Bm25Embedder.document(Vector.text("the"), FeatureVersion.LATEST)
+                        .indices())
+                .isEmpty();
         Bm25 prefixes = Bm25.DEFAULT.analysis(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX));
-        assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes)).indices())
+        assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes), FeatureVersion.LATEST)
+                        .indices())
                 .hasSize(4)
                 .contains(indices[0]);
     }
 
     private static String tokens(TextAnalysis options, String text) {
         return String.join(" ", new TextAnalyzer(options).documentTokens(text));
+    }
+
+    /** Apply uses these tokens. If an upgrade of Lucene or the JDK changes them, older entries still need the old ones. */
+    @Test
+    void tokensOfAReleaseNeverChange() throws IOException {
+        assertThat(GoldenTokens.describe(options -> new TextAnalyzer(options, FeatureVersion.MAINTENANCE)))
+                .containsExactlyElementsOf(GoldenFiles.lines("tokens-0.2.0.txt"));
+    }
+
+    @Test
+    void veryLongWordIsStemmedOnlyInOldEntries() {
+        TextAnalysis german = TextAnalysis.language("german");
+        String word = "ß".repeat(1_025);
+
+        assertThat(new TextAnalyzer(german).documentTokens(word + " Bücher")).containsExactly(word, "buch");
+        assertThat(new TextAnalyzer(german, FeatureVersion.MAINTENANCE).documentTokens(word))
+                .containsExactly("ss".repeat(1_025));
     }
 }

@@ -1,0 +1,183 @@
+package io.grape.model.update;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PayloadPath;
+import io.grape.model.PointId;
+import io.grape.model.TextAnalysis;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.filter.GeoCost;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Limits what applying a batch may cost, judging only by its operations. The client and the leader check this before the
+ * log, so the limits may change freely. They ignore the schema, because an index may be created before the entry is applied.
+ *
+ * <p>Time is counted in <em>scans</em>: passes over the values of one payload, whatever its size. Equality and range
+ * conditions need none, because replicas sort the arrays that many of them test. Not thread-safe.
+ */
+public final class UpdateCost {
+    /** Maximum number of scans of any one point. */
+    public static final int MAX_SCANS = 256;
+
+    /** Maximum number of conditions that are evaluated on the listed points together. */
+    private static final long MAX_EVALUATIONS = 50_000_000;
+
+    private static final int TEXT_SCANS = 8;
+    private static final int DATETIME_SCANS = 4;
+    private static final int GEO_TESTS_PER_SCAN = 4;
+
+    // The heap that a compiled batch takes in addition to the decoded operations.
+    private static final int FILTER_BYTES = 512;
+    private static final int ID_BYTES = 160;
+    private static final int VALUE_BYTES = 24;
+    private static final int FILTER_BYTES_PER_CHAR = 24;
+    private static final int PREFIX_EMBEDDING_BYTES_PER_CHAR = 32;
+
+    private final Map<PointId, Long> scansById = new HashMap<>();
+    private long scansOfEveryPoint;
+    private long conditionsOnEveryPoint;
+    private long conditions;
+    private long listedIds;
+    private long evaluations;
+    private long heapBytes;
+
+    private UpdateCost() {}
+
+    /**
+     * Checks the time that a batch needs, and returns the heap that compiling it adds, in bytes.
+     *
+     * @throws GrapeException with {@code WRITE_TOO_EXPENSIVE}
+     */
+    public static long check(List<Update> operations) {
+        UpdateCost cost = new UpdateCost();
+        operations.forEach(operation -> cost.add(Updates.unconditional(operation)));
+        long scans = cost.scansOfEveryPoint
+                + cost.scansById.values().stream().max(Long::compare).orElse(0L);
+        if (scans > MAX_SCANS) {
+            throw new GrapeException(
+                    ErrorCode.WRITE_TOO_EXPENSIVE,
+                    "the update needs " + scans
+                            + " scans of each payload for its text, datetime, geo, prefix, except and nested conditions and its"
+                            + " paths with [], but the maximum is " + MAX_SCANS
+                            + "; divide it into several updates, or find the points with a scroll and list their ids");
+        }
+        long evaluations = cost.evaluations + cost.conditionsOnEveryPoint * cost.listedIds;
+        if (evaluations > MAX_EVALUATIONS) {
+            throw new GrapeException(
+                    ErrorCode.WRITE_TOO_EXPENSIVE,
+                    "the update evaluates " + evaluations + " conditions on its listed points, but the maximum is "
+                            + MAX_EVALUATIONS + "; list fewer points at once");
+        }
+        return cost.heapBytes + cost.listedIds * ID_BYTES;
+    }
+
+    private void add(Update operation) {
+        Filter selector = Updates.filter(operation);
+        Filter filter = switch (operation) {
+            case Update.Upsert upsert -> upsert.condition();
+            case Update.UpdateVectors vectors -> vectors.condition();
+            default -> selector;
+        };
+        conditions = 0;
+        long scans = 0;
+        if (filter != null) {
+            scans += scans(filter, false);
+            heapBytes += FILTER_BYTES;
+        }
+        if (operation instanceof Update.DeletePayload delete) {
+            scans += delete.keys().stream()
+                    .filter(UpdateCost::visitsEveryElement)
+                    .count();
+        }
+        if (selector != null) {
+            scansOfEveryPoint += scans;
+            conditionsOnEveryPoint += conditions;
+        }
+        for (PointId id : Updates.ids(operation)) {
+            listedIds++;
+            evaluations += conditions;
+            if (scans > 0) {
+                scansById.merge(id, scans, Long::sum);
+            }
+        }
+        Updates.points(operation).forEach(point -> point.vectors().values().forEach(this::addVector));
+    }
+
+    private void addVector(Vector vector) {
+        if (vector instanceof Vector.Text text
+                && text.options().analysis().tokenizer() == TextAnalysis.Tokenizer.PREFIX) {
+            heapBytes += (long) PREFIX_EMBEDDING_BYTES_PER_CHAR * text.text().length();
+        }
+    }
+
+    /** Returns the scans of a filter, and counts its conditions and heap. */
+    private long scans(Filter filter, boolean isNested) {
+        conditions++;
+        heapBytes += compiledBytes(filter);
+        boolean isRepeated = isNested || (filter instanceof Filter.OnField field && visitsEveryElement(field.path()));
+        long scans = Math.max(isRepeated ? 1 : 0, ownScans(filter));
+        for (Filter child : children(filter)) {
+            scans += scans(child, isNested || filter instanceof Filter.Nested);
+        }
+        return scans;
+    }
+
+    /** Has no default case, so that a new condition must be given a cost. */
+    private static long ownScans(Filter filter) {
+        return switch (filter) {
+            case Filter.And _, Filter.Or _, Filter.AtLeast _, Filter.Not _ -> 0;
+            case Filter.HasId _, Filter.HasVector _, Filter.Slice _ -> 0;
+            case Filter.Match _, Filter.MatchAny _, Filter.Range _, Filter.ValuesCount _, Filter.IsEmpty _ -> 0;
+            case Filter.IsNull isNull -> isNull.inArrays() ? 1 : 0;
+            case Filter.MatchExcept _, Filter.MatchPrefix _, Filter.Nested _, Filter.GeoBox _, Filter.GeoRadius _ -> 1;
+            case Filter.GeoPolygon polygon -> Math.ceilDiv(GeoCost.testsPerLocation(polygon), GEO_TESTS_PER_SCAN);
+            case Filter.DatetimeRange _ -> DATETIME_SCANS;
+            // A phrase of prefixes may compare each stored token with each of its words.
+            case Filter.MatchText text ->
+                TEXT_SCANS + (text.mode() == Filter.TextMode.PHRASE ? countWords(text.text()) : 0);
+        };
+    }
+
+    private static long compiledBytes(Filter filter) {
+        return switch (filter) {
+            case Filter.HasId hasId -> (long) VALUE_BYTES * hasId.ids().size();
+            case Filter.MatchAny any -> (long) VALUE_BYTES * any.values().size();
+            case Filter.MatchExcept except ->
+                (long) VALUE_BYTES * except.values().size();
+            case Filter.MatchText text ->
+                (long) FILTER_BYTES_PER_CHAR * text.text().length();
+            default -> 0;
+        };
+    }
+
+    private static List<Filter> children(Filter filter) {
+        return switch (filter) {
+            case Filter.And and -> and.filters();
+            case Filter.Or or -> or.filters();
+            case Filter.AtLeast some -> some.filters();
+            case Filter.Not not -> List.of(not.filter());
+            case Filter.Nested nested -> List.of(nested.filter());
+            default -> List.of();
+        };
+    }
+
+    private static boolean visitsEveryElement(PayloadPath path) {
+        return path.steps().contains(new PayloadPath.Each());
+    }
+
+    /** Returns the number of words into which the word and prefix tokenizers split a text. */
+    private static int countWords(String text) {
+        int words = 0;
+        boolean wasInWord = false;
+        for (int index = 0; index < text.length(); index = text.offsetByCodePoints(index, 1)) {
+            boolean isInWord = TextAnalysis.isAlphanumeric(text.codePointAt(index));
+            words += isInWord && !wasInWord ? 1 : 0;
+            wasInWord = isInWord;
+        }
+        return words;
+    }
+}

@@ -1,0 +1,56 @@
+package io.grape.store.update;
+
+import io.grape.codecs.FeatureVersion;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the payload bytes that one entry reads and writes while changing points. Without it, thousands of operations
+ * could each rewrite the same large payload, or one could copy a large value to millions of points.
+ *
+ * <p>Each point has an allowance, so an ordinary update may change any number of points. The total beyond the allowances
+ * only grows, and counts nothing for a point that no operation selects. Whether it passes the maximum therefore depends
+ * neither on the order of the rows nor on which rows an index excludes. The cost of filters does, and must not be counted.
+ *
+ * <p>The numbers are part of the meaning of {@link FeatureVersion#RELEASE_0_3} entries. Not thread-safe.
+ */
+public final class RewriteBudget {
+    private static final long MAX_EXCESS_BYTES = 128L << 20;
+    private static final long ALLOWED_BYTES_PER_POINT = 32 << 10;
+
+    /** An edit reads and writes the payload, so this allows for four. */
+    private static final long ALLOWED_BYTES_PER_STORED_BYTE = 8;
+
+    private final boolean isEnforced;
+    private long excessBytes;
+
+    /** Creates the budget of an entry that is applied under the given feature version. */
+    public RewriteBudget(int featureVersion) {
+        isEnforced = featureVersion >= FeatureVersion.RELEASE_0_3;
+    }
+
+    /** Returns whether the budget applies. If so, every selected point must be charged, even after another has failed. */
+    public boolean isEnforced() {
+        return isEnforced;
+    }
+
+    /** Returns the bytes that the steps so far have processed beyond the point's allowance. */
+    public static long excessBytes(PointDraft point) {
+        long allowed = ALLOWED_BYTES_PER_POINT + ALLOWED_BYTES_PER_STORED_BYTE * point.editedStoredBytes();
+        return Math.max(0, point.rewrittenBytes() - allowed);
+    }
+
+    /** Adds the growth of a point's {@link #excessBytes}, and returns the entry's error or null. */
+    public @Nullable GrapeException charge(long bytes) {
+        excessBytes += bytes;
+        if (!isEnforced || excessBytes <= MAX_EXCESS_BYTES) {
+            return null;
+        }
+        return new GrapeException(
+                ErrorCode.WRITE_TOO_EXPENSIVE,
+                "the update would rewrite at least " + excessBytes
+                        + " bytes of payload beyond the allowance of its points, but the maximum is " + MAX_EXCESS_BYTES
+                        + "; send fewer operations per point, or change fewer points at once");
+    }
+}
