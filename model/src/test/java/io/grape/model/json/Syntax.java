@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.ModelException;
 import io.grape.model.filter.Filter;
+import io.grape.model.log.LogDecoder;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.util.HexFormat;
 import java.util.List;
@@ -56,6 +58,20 @@ record Syntax<T>(Function<JsonNode, T> decoder, Function<T, JsonNode> encoder) {
         assertThat(Stream.of(tree, Trees.fromCbor(Trees.toCbor(tree)), Trees.fromJson(Trees.toJson(tree)))
                         .map(decoder))
                 .containsOnly(value);
+        checkLogRoundTrip(value);
+    }
+
+    /** What the encoders write goes into the log, whose decoder would ignore a member that it does not know. */
+    private static void checkLogRoundTrip(Object value) {
+        switch (value) {
+            case Filter filter -> checkLogRoundTrip(Update.delete(Selector.where(filter)));
+            case Update update ->
+                assertThat(LogDecoder.updates(UpdateBatches.join(List.of(UpdateBatches.encode(update)))))
+                        .containsExactly(update);
+            case CollectionSchema schema ->
+                assertThat(LogDecoder.schema(CatalogCodec.encodeSchema(schema))).isEqualTo(schema);
+            default -> {}
+        }
     }
 
     private void checkAcceptedOrRejected(String input, Supplier<JsonNode> tree) {
