@@ -10,6 +10,7 @@ import io.grape.vectors.id.RowIds;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
@@ -19,6 +20,7 @@ import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.Scrubber;
+import io.grape.vectors.segment.StoreDamage;
 import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
@@ -28,8 +30,10 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -53,7 +57,8 @@ import org.jspecify.annotations.Nullable;
  * replay does not apply them twice.
  *
  * <p>Any method that reads stored data may throw a {@link VectorsException} with CORRUPT_FILE. If a write does, the
- * store must not be written again.
+ * store must not be written again. A {@link StoreDamage.Policy} can limit the effect of a damaged vector or payload to the
+ * reads that need it, which then throw {@link DamagedPointException}.
  *
  * <h2>Space reclamation</h2>
  *
@@ -484,6 +489,33 @@ public final class PointStore implements AutoCloseable {
         } finally {
             scrubPin.leave();
         }
+    }
+
+    /** Returns the rows in which damaged values have been found. */
+    @HotPath
+    public StoreDamage damage() {
+        return rows.damage();
+    }
+
+    /** Reads the live rows with known {@link #damage} again, and returns up to {@code limit} failures. */
+    public List<DamagedPointException> damagedPoints(int limit) {
+        if (damage().isEmpty()) {
+            return List.of();
+        }
+        List<DamagedPointException> failures = new ArrayList<>();
+        Row scratch = new Row();
+        try (StoreView view = newView()) {
+            PrimitiveIterator.OfInt liveRows =
+                    damage().rows().filter(view.begin()::isLive).iterator();
+            while (failures.size() < limit && liveRows.hasNext()) {
+                try {
+                    view.read(liveRows.nextInt(), scratch);
+                } catch (DamagedPointException failure) {
+                    failures.add(failure);
+                }
+            }
+        }
+        return failures;
     }
 
     /** Returns the directory that contains the store's files. */

@@ -3,10 +3,12 @@ package io.grape.vectors;
 import io.grape.platform.HotPath;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.query.WorkMeter;
@@ -107,10 +109,27 @@ public final class Searcher implements Hits, AutoCloseable {
         visitedRows = 0;
         DenseVectors vectors = view.dense(column.id());
         if (vectors != null) {
+            if (!store.damage().isEmpty()) {
+                requireIntactCandidates(parameters.filter(), parameters.meter());
+            }
             collect(vectors, k, parameters);
             topK.sort();
             verifyResults(parameters.meter());
         }
+    }
+
+    /** Fails if an eligible vector is known to be damaged, because its score cannot show that it is not a result. */
+    private void requireIntactCandidates(@Nullable RowFilter filter, WorkMeter meter) {
+        store.damage().rows().filter(view::isLive).forEach(row -> {
+            meter.charge(column.vectorBytes());
+            try {
+                view.read(row, column.id(), verified);
+            } catch (DamagedPointException damage) {
+                if (filter == null || filter.test(row)) {
+                    throw damage;
+                }
+            }
+        });
     }
 
     @HotPath

@@ -6,6 +6,7 @@ import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
+import io.grape.vectors.segment.Scrubber;
 import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoreManifest;
 import io.grape.vectors.segment.StoredColumn;
@@ -167,11 +168,20 @@ public final class StoreCompaction {
     public void finish() {
         target.setSequence(source.sequence());
         target.publish();
-        if (target.size() != source.size() || target.stateHash() != source.stateHash()) {
+        if (target.size() != source.size() || (target.stateHash() != source.stateHash() && !isSourceDamaged())) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
                     "the compacted copy of " + source.directory() + " differs from the source in point count or hash: "
                             + "a row is corrupt; compare this replica with the others");
         }
+    }
+
+    /** Returns whether the source's hash is unreliable; see {@link RowTable#delete}. */
+    private boolean isSourceDamaged() {
+        if (source.damage().isEmpty()) {
+            // Only an earlier process may have seen the damage.
+            new Scrubber(table).step(Long.MAX_VALUE);
+        }
+        return !source.damage().isEmpty();
     }
 }

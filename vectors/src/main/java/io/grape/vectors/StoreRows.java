@@ -99,7 +99,7 @@ final class StoreRows implements RowVectors {
                 records.get(row, StoreFiles.ID_HIGH),
                 records.get(row, StoreFiles.ID_LOW),
                 createdAt(row),
-                vectors.has(row) ? vectors.checksum(row) : 0);
+                vectors.has(row) ? table.checksum(row, vectors) : 0);
     }
 
     @Override
@@ -110,6 +110,6 @@ final class StoreRows implements RowVectors {
     /** Verifies the record and the vector of a row. */
     void verify(int row, Row scratch) {
         readAhead(row);
-        vectors.read(row, table.readId(row, LATEST, scratch));
+        table.readDense(row, vectors, table.readId(row, LATEST, scratch));
     }
 }

@@ -70,7 +70,9 @@ final class ColumnIndex {
         return opened;
     }
 
+    /** Ends indexing. Writes no longer wait for it, and searches scan the remaining rows until the store is replaced. */
     void onCorruption(VectorsException corruption) {
+        state = IndexState.OFF;
         corruptionHandler.accept(corruption);
     }
 

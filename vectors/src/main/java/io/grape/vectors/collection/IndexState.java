@@ -2,7 +2,7 @@ package io.grape.vectors.collection;
 
 /** State of a collection's graph index. */
 public enum IndexState {
-    /** Indexing is disabled. */
+    /** Indexing is disabled, or has ended at a damaged vector. */
     OFF,
     /** The collection has too few rows to need a graph yet. */
     SMALL,

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown when the vector module rejects a request or encounters a storage failure; {@link #reason} distinguishes the
  * cases. Where applicable, the message gives the file and the expected and actual values.
  */
-public final class VectorsException extends RuntimeException {
+public sealed class VectorsException extends RuntimeException permits DamagedPointException {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;

@@ -134,6 +134,12 @@ final class BlobLog {
         }
     }
 
+    /** Returns whether the padding of a blob is still zero. No checksum covers it, and no read uses it. */
+    boolean hasZeroPadding(long position) {
+        int bytesInLastWord = (int) descriptor(position) % Long.BYTES;
+        return bytesInLastWord == 0 || word(next(position) - 1) >>> (bytesInLastWord * Byte.SIZE) == 0;
+    }
+
     @HotPath
     private long descriptor(long position) {
         long descriptor = word(position);

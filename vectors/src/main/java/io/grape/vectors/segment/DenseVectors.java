@@ -144,6 +144,15 @@ public final class DenseVectors {
         }
     }
 
+    /** Returns whether the slot of a row without a vector is still zero. No checksum covers it. */
+    boolean isZero(int row) {
+        long bits = 0;
+        for (int offset = 0; offset < vectors.width(); offset += Long.BYTES) {
+            bits |= AddressSpace.ALL.get(MappedArray.LONG, address(row) + offset);
+        }
+        return bits == 0;
+    }
+
     @HotPath
     private long checkWord(int row) {
         return AddressSpace.ALL.get(MappedArray.LONG, checksums.address(row - firstRow));

@@ -11,12 +11,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImageVerifier implements AutoCloseable {
     private final StoreImage image;
+    private final MismatchHandler handler;
     private final Row scratch = new Row();
     private @Nullable StoreFiles mapped;
+    private boolean hasDamagedValue;
+    private boolean isIntact;
+
+    /** The worst finding in a range. */
+    public enum Result {
+        /** Every record and value is valid. */
+        INTACT,
+        /** Only bytes that belong to no value have changed, which loses nothing. */
+        DAMAGED_PADDING,
+        /** A vector or payload was reported to the handler. */
+        DAMAGED_VALUE
+    }
+
+    /** Creates a verifier that throws at a damaged value. */
+    public ImageVerifier(StoreImage image) {
+        this(image, MismatchHandler.THROW);
+    }
 
     /** Creates a verifier, which maps the files when it is first used. */
-    public ImageVerifier(StoreImage image) {
+    public ImageVerifier(StoreImage image, MismatchHandler onDamagedValue) {
         this.image = image;
+        this.handler = (row, mismatch) -> {
+            hasDamagedValue = true;
+            onDamagedValue.onMismatch(row, mismatch);
+        };
     }
 
     /**
@@ -24,7 +46,9 @@ public final class ImageVerifier implements AutoCloseable {
      *
      * @throws VectorsException with {@code CORRUPT_FILE}
      */
-    public void verify(int file, long offset, int length) {
+    public Result verify(int file, long offset, int length) {
+        hasDamagedValue = false;
+        isIntact = true;
         if (mapped == null) {
             mapped = new StoreFiles(image.directory(), image.manifest(), new DiskBudget(0, _ -> 0), _ -> {});
         }
@@ -44,6 +68,10 @@ public final class ImageVerifier implements AutoCloseable {
                         base + Math.ceilDiv(to, layout.width(array)));
             }
         }
+        if (hasDamagedValue) {
+            return Result.DAMAGED_VALUE;
+        }
+        return isIntact ? Result.INTACT : Result.DAMAGED_PADDING;
     }
 
     private void verifyEntries(StoreFiles files, StoreImage.Series series, int array, long from, long to) {
@@ -69,7 +97,8 @@ public final class ImageVerifier implements AutoCloseable {
         int end = owners.countUpTo(StoreFiles.BLOB_START, to - 1);
         for (int i = owners.countUpTo(StoreFiles.BLOB_END, from); i < end; i++) {
             long record = owners.verify(i);
-            files.verifyBlobs(record, ofRevisions ? (int) RecordTable.field(record, StoreFiles.ROW) : i, scratch);
+            int row = ofRevisions ? (int) RecordTable.field(record, StoreFiles.ROW) : i;
+            isIntact &= files.verifyBlobs(record, row, scratch, handler);
         }
     }
 
@@ -78,9 +107,14 @@ public final class ImageVerifier implements AutoCloseable {
         DenseVectors dense = Objects.requireNonNull(column.dense());
         for (int row = dense.firstRow() + from; row < dense.firstRow() + to; row++) {
             if (withVectors) {
-                dense.read(row, files.readId(row, scratch));
+                files.verifyVector(dense, row, scratch, handler);
+                isIntact &= dense.has(row) || dense.isZero(row);
             } else if (dense.has(row)) {
-                dense.checksum(row);
+                try {
+                    dense.checksum(row);
+                } catch (VectorsException mismatch) {
+                    handler.onMismatch(row, mismatch);
+                }
             }
         }
     }

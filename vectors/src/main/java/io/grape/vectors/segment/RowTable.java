@@ -47,6 +47,7 @@ public final class RowTable implements AutoCloseable {
     private final RecordTable rows;
     private final RecordTable revisions;
     private final BlobLog blobs;
+    private final StoreDamage damage;
     private final StoreManifest.Sizes sizes;
     private final long oldestSequence;
     private final Arena arena = Arena.ofShared();
@@ -66,11 +67,12 @@ public final class RowTable implements AutoCloseable {
     private volatile long publishedHash;
     private volatile long publishedSequence;
 
-    private RowTable(StoreFiles files, StoreManifest manifest) {
+    private RowTable(Path directory, StoreFiles files, StoreManifest manifest) {
         this.files = files;
         this.rows = files.rows();
         this.revisions = files.revisions();
         this.blobs = files.blobs();
+        this.damage = new StoreDamage(directory, rows);
         this.sizes = manifest.sizes();
         this.oldestSequence = manifest.oldestSequence();
         this.pointHash = manifest.pointHash();
@@ -84,7 +86,7 @@ public final class RowTable implements AutoCloseable {
      * @param preallocator preallocates pages in the background; it may delay or drop tasks
      */
     public static RowTable open(Path directory, StoreManifest manifest, DiskBudget budget, Executor preallocator) {
-        RowTable table = new RowTable(new StoreFiles(directory, manifest, budget, preallocator), manifest);
+        RowTable table = new RowTable(directory, new StoreFiles(directory, manifest, budget, preallocator), manifest);
         try {
             table.rebuildIndexes();
             new StoreImage(directory, manifest).deleteOtherFiles();
@@ -114,6 +116,12 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     public StoreFiles files() {
         return files;
+    }
+
+    /** Returns the rows with damaged values. */
+    @HotPath
+    public StoreDamage damage() {
+        return damage;
     }
 
     /** Returns a new array that is freed when this table is closed. */
@@ -214,7 +222,7 @@ public final class RowTable implements AutoCloseable {
 
     @HotPath
     private Row readRecord(long record, int row, Row target) {
-        readBlob(record, Row.PAYLOAD, files.readId(row, target));
+        readBlob(record, row, Row.PAYLOAD, files.readId(row, target));
         return target.version(field(record, VERSION));
     }
 
@@ -223,9 +231,28 @@ public final class RowTable implements AutoCloseable {
     public void readVector(int row, StoredColumn column, Row target) {
         DenseVectors dense = column.dense();
         if (dense != null) {
-            dense.read(row, target);
+            readDense(row, dense, target);
         } else {
-            readBlob(rows.verify(row), column.id(), target);
+            readBlob(rows.verify(row), row, column.id(), target);
+        }
+    }
+
+    /** Like {@link #readVector}, for a dense column. */
+    @HotPath
+    public void readDense(int row, DenseVectors dense, Row target) {
+        try {
+            dense.read(row, target);
+        } catch (VectorsException mismatch) {
+            throw damage.failure(row, mismatch);
+        }
+    }
+
+    /** Returns the checksum of an existing dense vector. */
+    public int checksum(int row, DenseVectors dense) {
+        try {
+            return dense.checksum(row);
+        } catch (VectorsException mismatch) {
+            throw damage.failure(row, mismatch);
         }
     }
 
@@ -243,12 +270,17 @@ public final class RowTable implements AutoCloseable {
     public boolean hasVector(int row, StoredColumn column) {
         DenseVectors dense = column.dense();
         if (dense == null) {
-            return findBlob(rows.verify(row), column.id()) != BlobLog.NONE;
+            long record = rows.verify(row);
+            try {
+                return findBlob(record, column.id()) != BlobLog.NONE;
+            } catch (VectorsException mismatch) {
+                throw damage.failure(row, mismatch);
+            }
         }
         if (!dense.has(row)) {
             return false;
         }
-        dense.checksum(row); // Fails if the slot is a damaged marker.
+        checksum(row, dense); // Fails if the slot is a damaged marker.
         return true;
     }
 
@@ -258,10 +290,14 @@ public final class RowTable implements AutoCloseable {
     }
 
     @HotPath
-    private void readBlob(long record, int columnId, Row target) {
-        long position = findBlob(record, columnId);
-        if (position != BlobLog.NONE) {
-            blobs.read(position, target);
+    private void readBlob(long record, int row, int columnId, Row target) {
+        try {
+            long position = findBlob(record, columnId);
+            if (position != BlobLog.NONE) {
+                blobs.read(position, target);
+            }
+        } catch (VectorsException mismatch) {
+            throw damage.failure(row, mismatch);
         }
     }
 
@@ -346,23 +382,36 @@ public final class RowTable implements AutoCloseable {
         INTS.setRelease(AddressSpace.ALL, latestRevisions.address(row), revisions.count());
     }
 
-    /** Deletes a live row. The space for this was allocated with the row. */
+    /**
+     * Deletes a live row. The space for this was allocated with the row. If the checksum or length of a value is itself
+     * damaged, the value cannot be subtracted and stays in the state hash and the totals until compaction.
+     */
     @HotPath
     public void delete(int row, long sequence) {
         RecordTable deletions = files.deletions();
 
         subtractPayload(row);
         for (StoredColumn column : files.columns()) {
-            DenseVectors dense = column.dense();
-            long blob = dense == null ? findBlob(rows.verify(row), column.id()) : BlobLog.NONE;
+            subtractVector(row, column);
+        }
+        deletions.begin().set(SEQUENCE, sequence).set(ROW, row).append();
+        LONGS.setRelease(AddressSpace.ALL, deletedAt.address(row), sequence);
+    }
+
+    @HotPath
+    private void subtractVector(int row, StoredColumn column) {
+        DenseVectors dense = column.dense();
+        long record = rows.verify(row);
+        try {
+            long blob = dense == null ? findBlob(record, column.id()) : BlobLog.NONE;
             if (blob != BlobLog.NONE) {
                 column.count(-1, blobs.checksum(blob), blobs.next(blob) - blob);
             } else if (dense != null && dense.has(row)) {
                 column.count(-1, dense.checksum(row), 0);
             }
+        } catch (VectorsException mismatch) {
+            damage.tolerate(row, mismatch);
         }
-        deletions.begin().set(SEQUENCE, sequence).set(ROW, row).append();
-        LONGS.setRelease(AddressSpace.ALL, deletedAt.address(row), sequence);
     }
 
     @HotPath
@@ -376,11 +425,15 @@ public final class RowTable implements AutoCloseable {
     private void subtractPayload(int row) {
         long original = rows.verify(row);
         long latest = latestRevision(row) < 0 ? original : recordAt(row, LATEST);
-        long blob = findBlob(latest, Row.PAYLOAD);
-        int checksum = blob == BlobLog.NONE ? 0 : blobs.checksum(blob);
-        livePayloadWords -= blob == BlobLog.NONE ? 0 : blobs.next(blob) - blob;
-        pointHash -=
-                RowHash.ofPoint(field(original, ID_HIGH), field(original, ID_LOW), field(latest, VERSION), checksum);
+        try {
+            long blob = findBlob(latest, Row.PAYLOAD);
+            int checksum = blob == BlobLog.NONE ? 0 : blobs.checksum(blob);
+            livePayloadWords -= blob == BlobLog.NONE ? 0 : blobs.next(blob) - blob;
+            pointHash -= RowHash.ofPoint(
+                    field(original, ID_HIGH), field(original, ID_LOW), field(latest, VERSION), checksum);
+        } catch (VectorsException mismatch) {
+            damage.tolerate(row, mismatch);
+        }
     }
 
     /** Adds and drops columns to match the list. */

@@ -7,6 +7,7 @@ import io.grape.vectors.model.VectorsException;
 public final class Scrubber {
     private final RowTable table;
     private final StoreFiles files;
+    private final MismatchHandler handler;
     private boolean isInPass;
 
     // Counting down from the state at the start of a pass lets the pass end even if writes are faster.
@@ -19,13 +20,14 @@ public final class Scrubber {
     public Scrubber(RowTable table) {
         this.table = table;
         this.files = table.files();
+        this.handler = table.damage()::tolerate;
     }
 
     /**
      * Verifies about {@code maxBytes} more.
      *
      * @return the number of bytes verified, or 0 once at the end of each pass
-     * @throws VectorsException with {@code CORRUPT_FILE}
+     * @throws VectorsException with {@code CORRUPT_FILE}, except for damage that the store {@linkplain StoreDamage tolerates}
      */
     public long step(long maxBytes) {
         if (!isInPass) {
@@ -40,8 +42,7 @@ public final class Scrubber {
         }
         for (; remainingRevisions > 0 && bytes < maxBytes; remainingRevisions--) {
             long record = files.revisions().verify(remainingRevisions - 1);
-            bytes += StoreFiles.REVISION_BYTES
-                    + files.verifyBlobs(record, (int) RecordTable.field(record, StoreFiles.ROW), scratch);
+            bytes += StoreFiles.REVISION_BYTES + verifyBlobs(record, (int) RecordTable.field(record, StoreFiles.ROW));
         }
         for (; remainingDeletions > 0 && bytes < maxBytes; remainingDeletions--) {
             files.deletions().verify(remainingDeletions - 1);
@@ -52,13 +53,19 @@ public final class Scrubber {
         return bytes;
     }
 
+    private long verifyBlobs(long record, int row) {
+        files.verifyBlobs(record, row, scratch, handler);
+        long words = RecordTable.field(record, StoreFiles.BLOB_END) - RecordTable.field(record, StoreFiles.BLOB_START);
+        return words * Long.BYTES;
+    }
+
     private long verifyRow(int row) {
-        long bytes = StoreFiles.ROW_BYTES + files.verifyBlobs(files.rows().verify(row), row, scratch);
+        long bytes = StoreFiles.ROW_BYTES + verifyBlobs(files.rows().verify(row), row);
         for (StoredColumn column : files.columns()) {
             DenseVectors dense = column.dense();
             if (dense != null) {
                 dense.readAhead(row, 1, -1);
-                dense.read(row, files.readId(row, scratch));
+                files.verifyVector(dense, row, scratch, handler);
                 bytes += scratch.length(column.id());
             }
         }

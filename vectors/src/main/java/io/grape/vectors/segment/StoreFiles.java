@@ -3,6 +3,7 @@ package io.grape.vectors.segment;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.model.VectorsException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -201,14 +202,32 @@ public final class StoreFiles implements AutoCloseable {
         series.forEach(SegmentFiles::verifyHeaders);
     }
 
-    /** Verifies the blobs of a row or revision record, and returns their size. */
-    long verifyBlobs(long record, int row, Row scratch) {
+    /** Verifies the blobs of a row or revision record, and returns whether they and their padding are intact. */
+    boolean verifyBlobs(long record, int row, Row scratch, MismatchHandler handler) {
         long start = RecordTable.field(record, BLOB_START);
         long end = RecordTable.field(record, BLOB_END);
-        for (long position = start; position < end; position = blobs.next(position)) {
-            blobs.read(position, readId(row, scratch));
+        readId(row, scratch);
+        try {
+            boolean hasZeroPadding = true;
+            for (long position = start; position < end; position = blobs.next(position)) {
+                blobs.read(position, scratch);
+                hasZeroPadding &= blobs.hasZeroPadding(position);
+            }
+            return hasZeroPadding;
+        } catch (VectorsException mismatch) {
+            handler.onMismatch(row, mismatch);
+            return false;
         }
-        return (end - start) * Long.BYTES;
+    }
+
+    /** Verifies a row's vector in a dense column, if it has one, and leaves it in {@code scratch}. */
+    void verifyVector(DenseVectors dense, int row, Row scratch, MismatchHandler handler) {
+        readId(row, scratch);
+        try {
+            dense.read(row, scratch);
+        } catch (VectorsException mismatch) {
+            handler.onMismatch(row, mismatch);
+        }
     }
 
     /** Unmaps all files. No reader may hold a pin. */
