@@ -117,8 +117,7 @@ class QuarantineSystemTest {
 
             for (ThrowingCallable request : List.<ThrowingCallable>of(
                     () -> client.get(points, IDS, true, Consistency.LINEARIZABLE),
-                    () -> client.search(points, vector(1), 1, Consistency.LOCAL),
-                    () -> load(client, points))) {
+                    () -> client.search(points, vector(1), 1, Consistency.LOCAL))) {
                 assertThatThrownBy(request)
                         .isInstanceOfSatisfying(
                                 GrapeException.class,
@@ -141,9 +140,8 @@ class QuarantineSystemTest {
             Wait.until(
                     "a checkpoint",
                     () -> nodes.node(1).checkpointCounters(GROUP).lastIndex() >= index);
-            String file = corrupt(nodes.directoryOf(1));
-
-            Wait.until("the scrub", () -> status(client, 1).corruption().contains(file));
+            corrupt(nodes.directoryOf(1));
+            Wait.until("the scrub", () -> page(nodes, 1, "/cluster/health").contains("has damaged points"));
         }
     }
 

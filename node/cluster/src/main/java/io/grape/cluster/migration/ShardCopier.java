@@ -7,6 +7,8 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.migration.CopyRoundSender;
 import io.grape.store.migration.ShardRows;
+import io.grape.store.state.DamagedPoints;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -43,6 +45,7 @@ final class ShardCopier {
         private final long stallTimeoutNs;
         private int lastChunkNumber;
         private long lastProgressNs;
+        private boolean isBlockedByDamage;
 
         Round(CopyRoundSender sender, int toNode, long stallTimeoutNs, long nowNs) {
             this.sender = sender;
@@ -87,6 +90,9 @@ final class ShardCopier {
                     Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS),
                     nowNs);
         }
+        if (round.isBlockedByDamage) {
+            return 0;
+        }
         try {
             Round currentRound = round;
             return round.sender.step(destination.cursor(), (header, rows, length) -> {
@@ -100,6 +106,15 @@ final class ShardCopier {
                 meter.sentBytes().add(accepted ? length : 0);
                 return accepted;
             });
+        } catch (DamagedPointException damage) {
+            // The stall timeout starts the next round.
+            round.isBlockedByDamage = true;
+            LOG.warn(
+                    "Shard copy waits until a damaged point is overwritten or deleted: shard={} point={} error=\"{}\"",
+                    entry.shard(),
+                    DamagedPoints.idOf(damage),
+                    damage.getMessage());
+            return 1;
         } catch (VectorsException ex) {
             source.state().quarantine().enterIfCorrupt(ex);
             LOG.info(

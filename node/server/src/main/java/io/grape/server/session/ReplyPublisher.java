@@ -12,6 +12,7 @@ import io.grape.codecs.sbe.UpdateReplyEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.ReplyRecorder;
+import io.grape.store.state.DamagedPoints;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.UpdateCounts;
 import io.grape.transport.SendOutcome;
@@ -174,7 +175,7 @@ public final class ReplyPublisher implements ResponseSender {
                 .tableEpoch(code == ErrorCode.NOT_OWNER ? tableEpoch.getAsLong() : 0)
                 .point(point)
                 .currentVersion(currentVersion)
-                .text(hidesDetails ? ErrorMessages.text(code) : text);
+                .text(hidesDetails ? DamagedPoints.withoutFile(text).orElse(ErrorMessages.text(code)) : text);
         offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength());
     }
 

@@ -4,6 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.vectors.segment.DiskReads;
 import io.grape.vectors.segment.ImageReader;
 import io.grape.vectors.segment.ImageVerifier;
+import io.grape.vectors.segment.MismatchHandler;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -38,12 +39,13 @@ final class BlockChecksums {
      * The others are verified against the checksums of their rows, so that damage never gets a valid block checksum.
      *
      * @param previous the same store in the previous checkpoint, or null
+     * @param handler receives damaged values; if it returns, their blocks get {@link StoreSection#DAMAGED_BLOCK}
      * @param throttle called with the size of each block read; may sleep
      */
-    int[][] compute(StoreImage image, @Nullable StoreSection previous, IntConsumer throttle) {
+    int[][] compute(StoreImage image, @Nullable StoreSection previous, MismatchHandler handler, IntConsumer throttle) {
         StoreImage before = previous == null ? null : new StoreImage(image.directory(), previous.manifest());
         int[][] checksums = new int[image.fileCount()][];
-        try (ImageVerifier verifier = new ImageVerifier(image)) {
+        try (ImageVerifier verifier = new ImageVerifier(image, handler)) {
             for (int file = 0; file < checksums.length; file++) {
                 long bytes = image.fileBytes(file);
                 if (previous != null && before != null && image.isUnchangedSince(before, file, 0, bytes)) {
@@ -59,7 +61,10 @@ final class BlockChecksums {
                             checksums[file][i] = previous.checksums()[image.indexIn(before, file)][i];
                         } else {
                             checksums[file][i] = read(openFile, bytes, i);
-                            verifier.verify(file, offset(i), length(bytes, i));
+                            if (verifier.verify(file, offset(i), length(bytes, i))
+                                    == ImageVerifier.Result.DAMAGED_VALUE) {
+                                checksums[file][i] = StoreSection.DAMAGED_BLOCK;
+                            }
                             throttle.accept(image.isUnused(file, offset(i), length(bytes, i)) ? 0 : length(bytes, i));
                         }
                     }
@@ -85,13 +90,18 @@ final class BlockChecksums {
      * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
     boolean verify(StoreSection section, Path collections, BooleanSupplier shouldContinue) {
+        return verify(section, collections, new DamageTracker(), shouldContinue);
+    }
+
+    /** Like the other overload, but continues after a mismatch that the tracker tolerates. */
+    boolean verify(StoreSection section, Path collections, DamageTracker damage, BooleanSupplier shouldContinue) {
         StoreImage image = section.image(collections);
         for (int file = 0; file < section.checksums().length; file++) {
             int[] expected = section.checksums()[file];
             try (ImageReader openFile = image.open(file)) {
                 for (int i = 0; i < expected.length; i++) {
                     int actual = read(openFile, image.fileBytes(file), i);
-                    if (actual != expected[i]) {
+                    if (actual != expected[i] && !damage.toleratesBlock(section, collections, file, i)) {
                         throw CheckpointManifest.corruptionError(
                                 image.directory().resolve(image.fileName(file)),
                                 (long) i * StoreSection.BLOCK_BYTES,

@@ -4,8 +4,10 @@ import com.lmax.disruptor.Sequence;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.GroupLog;
+import io.grape.store.state.DamagedPoints;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.function.LongSupplier;
@@ -34,6 +36,7 @@ final class CheckpointAgent implements Agent {
     private final NanoClock clock;
     private final CheckpointStep.Listener stepListener;
     private final CheckpointVerifier verifier;
+    private final DamageTracker damage;
 
     private long lastIndex;
     private long lastTimeAdvances;
@@ -41,8 +44,8 @@ final class CheckpointAgent implements Agent {
     private long lastCaptureNs;
     private boolean applying;
 
-    /** Whether store files await the checkpoint that deletes them. It is taken even if no entry has been applied. */
-    private boolean hasObsoleteFiles;
+    /** Whether a checkpoint must delete store files or record damage, even if no entry has been applied. */
+    private boolean haveFilesChanged;
 
     CheckpointAgent(
             Agent applyAgent,
@@ -57,7 +60,9 @@ final class CheckpointAgent implements Agent {
             LongSupplier journalPosition,
             NanoClock clock,
             CheckpointStep.Listener stepListener,
-            CheckpointVerifier verifier) {
+            CheckpointVerifier verifier,
+            DamageTracker damage) {
+        this.damage = damage;
         this.compactions = compactions;
         this.retiredStores = retiredStores;
         this.applyAgent = applyAgent;
@@ -91,6 +96,12 @@ final class CheckpointAgent implements Agent {
         }
         try {
             return runCycle();
+        } catch (DamagedPointException ex) {
+            // Rejecting or skipping the entry would make its outcome depend on this disk.
+            machine.quarantine()
+                    .enterForCorruptEntry("committed entry " + (appliedIndex.get() + 1) + " needs point "
+                            + DamagedPoints.idOf(ex) + ", which is damaged: " + ex.getMessage());
+            return 1;
         } catch (VectorsException ex) {
             if (ex.reason() != Reason.CORRUPT_FILE) {
                 throw ex;
@@ -133,8 +144,9 @@ final class CheckpointAgent implements Agent {
         if (machine.isApplying()) {
             return work;
         }
-        hasObsoleteFiles |= retiredStores.poll() > 0;
-        hasObsoleteFiles |= compactions.takeCheckpointRequest();
+        haveFilesChanged |= retiredStores.poll() > 0;
+        haveFilesChanged |= compactions.takeCheckpointRequest();
+        haveFilesChanged |= damage.takeCheckpointRequest();
         return work + compactions.doWork() + captureIfDue();
     }
 
@@ -148,7 +160,7 @@ final class CheckpointAgent implements Agent {
             lastCaptureNs = nowNs;
         }
         long bytes = journalPosition.getAsLong() - lastJournalPosition;
-        boolean isRequested = hasObsoleteFiles || (checkpointer.isRequested() && index > checkpointer.newestIndex());
+        boolean isRequested = haveFilesChanged || (checkpointer.isRequested() && index > checkpointer.newestIndex());
         boolean due = isRequested || policy.isDue(entries, bytes, nowNs - lastCaptureNs);
         // Wait for retired stores to close. This checkpoint could not delete their files, and there may be no later
         // one.
@@ -183,7 +195,7 @@ final class CheckpointAgent implements Agent {
     }
 
     private void capture(long index, long nowNs) {
-        hasObsoleteFiles = false;
+        haveFilesChanged = false;
         StateCapture capture = StateCapture.of(machine, log.groupId(), index, termAt(index), members.membership());
         lastIndex = index;
         lastTimeAdvances = machine.timeAdvances();

@@ -47,6 +47,7 @@ final class CheckpointDirectory {
     private final Path directory;
     private final Path collections;
     private final CheckpointFiles files;
+    private final DamageTracker damage = new DamageTracker();
     private final CheckpointStep.Listener stepListener;
     private long newestIndex;
     private boolean corrupt;
@@ -85,6 +86,11 @@ final class CheckpointDirectory {
     /** Returns the directory of the index copies that are being sent with a snapshot. */
     Path exportedIndexes() {
         return directory.resolve("exported-indexes");
+    }
+
+    /** Returns the record of the damage in the stores that does not {@linkplain #markCorrupt invalidate} them. */
+    DamageTracker damage() {
+        return damage;
     }
 
     CheckpointFiles files() {

@@ -95,13 +95,17 @@ final class CheckpointWriter {
             BlockChecksums checksums = new BlockChecksums(arena);
             for (int i = 0; i < images.size(); i++) {
                 StoreSection store = capture.stores().get(i);
+                StoreSection previous = directory.damage().takeStaleChecksums(store)
+                        ? null
+                        : previousSections.get(store.directoryName());
                 sections.add(new StoreSection(
                         store.collectionId(),
                         store.installedAt(),
                         store.manifest(),
                         checksums.compute(
                                 images.get(i),
-                                previousSections.get(store.directoryName()),
+                                previous,
+                                directory.damage().handlerFor(store),
                                 bytes -> pause.accept(READ_PAUSE_PER_BYTE_NS * bytes))));
             }
         }

@@ -50,6 +50,10 @@ final class CompactionPolicy {
      * @param isMigrating whether shards are being copied out, which a new store would make start again
      */
     boolean isDue(PointStore store, boolean isMigrating, long nowNs) {
+        if (!store.damage().isEmpty()) {
+            // A damaged point cannot be copied. Once none is left, a copy lets snapshots and indexing resume.
+            return StoreCompaction.hasGarbage(store) && store.damagedPoints(1).isEmpty();
+        }
         return (StoreCompaction.shouldCompact(store, MIN_DELETED_ROWS)
                         && (nowNs - cooldownEndNs >= 0 || !isSmall(store.stats())))
                 || (store.garbageBytes()

@@ -4,10 +4,12 @@ import io.grape.codecs.GrapeException;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.CompactionRequests;
+import io.grape.store.state.DamagedPoints;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.StoreCompaction;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.nio.file.Files;
@@ -131,6 +133,14 @@ final class CompactionScheduler {
                 return serveRequest(nowNs);
             }
             return nowNs - nextCheckNs < 0 ? 0 : startIfDue(nowNs);
+        } catch (DamagedPointException damage) {
+            // The store has recorded the point, and is not due again while that is damaged.
+            Collection requested = request == null ? null : machine.catalog().byId(request.collectionId());
+            if (request != null && requested != null) {
+                request.outcome().completeExceptionally(DamagedPoints.error(requested, damage));
+            }
+            abort();
+            return 1;
         } catch (VectorsException ex) {
             if (!machine.quarantine().enterIfCorrupt(ex)) {
                 LOG.warn("Compaction failed and will be retried: error=\"{}\"", ex.getMessage());
@@ -222,6 +232,7 @@ final class CompactionScheduler {
                 instanceof MappedStore target)) {
             throw new IllegalStateException("collection " + collectionId + " does not have a file-backed store");
         }
+        target.setDamagePolicy(directory.damage());
         StoreCompaction compaction = new StoreCompaction(points, target.points());
         minIndexLag = Long.MAX_VALUE;
         activeJob = new Job(
@@ -240,7 +251,9 @@ final class CompactionScheduler {
 
     private int advance(Job job, long nowNs) {
         Collection collection = machine.catalog().byId(job.collectionId());
-        if (collection == null || !collection.store().equals(job.source())) {
+        if (collection == null
+                || !collection.store().equals(job.source())
+                || !job.target().points().damage().isEmpty()) {
             abort();
             return 1;
         }

@@ -95,6 +95,8 @@ public final class GroupCheckpoints implements AutoCloseable {
         this.setup = setup;
         this.directory = directory;
         discarded = new DiscardedReplicas(setup.directories(), setup.log());
+        directory.damage().bind(setup.machine()::catalog, !setup.hasPeers());
+        setup.machine().setDamagePolicy(directory.damage());
         CheckpointRecovery recovery = new CheckpointRecovery(directory, setup.opener());
         recovered = recovery.recover(
                 setup.machine(), setup.log(), setup.hasPeers() ? index -> startRepair(setup, discarded, index) : null);
@@ -143,6 +145,16 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.stepListener());
         members = new MembershipTracker(
                 setup.machine(), recovered == null ? setup.initialMembers() : recovered.membership());
+        trackDamage();
+    }
+
+    private void trackDamage() {
+        int nodeId = setup.journal().config().nodeId();
+        if (recovered != null) {
+            directory.damage().onMembership(recovered.membership(), nodeId);
+        }
+        members.setListener(next -> directory.damage().onMembership(next, nodeId));
+        verifier.findDamagedPoints();
     }
 
     private void onFailure(Throwable failure) {
@@ -154,10 +166,13 @@ public final class GroupCheckpoints implements AutoCloseable {
     /** Invalidates the checkpoints of corrupt stores. If there is no checkpoint to mark, startup replays the log. */
     private void onQuarantined(FaultException corruption, boolean affectsStores) {
         LOG.error(
-                "Replica quarantined: node={} group={} error=\"{}\". Check the disk. The replica is rebuilt once a majority of its group is healthy",
+                "Replica quarantined: node={} group={} error=\"{}\". Check the disk. {}",
                 setup.journal().config().nodeId(),
                 setup.log().groupId(),
-                corruption.getMessage());
+                corruption.getMessage(),
+                directory.damage().toleratesDamage()
+                        ? "The group has no other replica; stop the node and salvage its data with 'grape recover'"
+                        : "The replica is rebuilt once a majority of its group is healthy");
         if (!affectsStores) {
             return;
         }
@@ -290,7 +305,8 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.journal()::writtenPosition,
                 setup.clock(),
                 setup.stepListener(),
-                verifier);
+                verifier,
+                directory.damage());
     }
 
     /** Creates the agent that compacts the log after checkpoints. It must run on the pipeline thread. */

@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exposes a group's checkpoints to the Raft core as snapshots, and compacts the log that they cover.
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the pipeline thread.
  */
 final class GroupSnapshots implements SnapshotStore {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
     /** Delays log compaction after a transfer, so that the follower can catch up without another snapshot. */
     private static final long GRACE_NS = 2_000_000_000;
 
@@ -44,6 +47,9 @@ final class GroupSnapshots implements SnapshotStore {
     private @Nullable IndexFiles indexFiles;
 
     private boolean streaming;
+    /** Whether the visible checkpoint cannot be sent. Its transfer then holds back neither newer ones nor the log. */
+    private boolean isDamaged;
+
     private long lastStreamedNs;
     private long lastCompactedCheckpoint;
     private long lastRestatedCheckpoint;
@@ -92,7 +98,12 @@ final class GroupSnapshots implements SnapshotStore {
         }
         checkpointer.counters().setUnderRepair(log.isUnderRepair());
         checkpointer.counters().activeStreams(stream == null ? 0 : sendLimiter.activeStreams(groupId, nowNs));
-        if (group.streamedSnapshotIndex(nowNs) != Long.MAX_VALUE) {
+        if (!isDamaged && stream != null && stream.isDamaged()) {
+            LOG.warn("Snapshot waits until the damaged points are overwritten or deleted: group={}", groupId);
+            isDamaged = true;
+            streaming = false;
+        }
+        if (!isDamaged && group.streamedSnapshotIndex(nowNs) != Long.MAX_VALUE) {
             lastStreamedNs = nowNs;
             streaming = true;
             pollExport();
@@ -163,6 +174,7 @@ final class GroupSnapshots implements SnapshotStore {
 
     private void expose(@Nullable Checkpoint checkpoint) {
         visible = checkpoint;
+        isDamaged = false;
         closeStream();
         checkpointer.retainForStreaming(checkpoint);
     }
@@ -189,7 +201,7 @@ final class GroupSnapshots implements SnapshotStore {
 
     @Override
     public boolean maySend(int peerNodeId, long offset, long nowNs) {
-        if (quarantine.isActive()) {
+        if (quarantine.isActive() || isDamaged) {
             return false;
         }
         if (visible == null) {

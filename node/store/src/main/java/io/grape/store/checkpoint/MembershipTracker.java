@@ -5,7 +5,9 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.pipeline.EntryApplier;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Tracks the membership as of the last applied entry, and forwards entries to the state machine. Confined to the
@@ -14,6 +16,7 @@ import org.agrona.DirectBuffer;
 final class MembershipTracker implements EntryApplier {
     private final EntryApplier machine;
     private byte[] membership;
+    private Consumer<Membership> listener = _ -> {};
 
     MembershipTracker(EntryApplier machine, Membership initialMembers) {
         this.machine = machine;
@@ -42,6 +45,15 @@ final class MembershipTracker implements EntryApplier {
     /** Replaces the membership, for example with that of a snapshot. */
     void reset(byte[] encoded) {
         membership = encoded;
+        Membership decoded = ConfigurationCodec.decode(new UnsafeBuffer(encoded), 0, encoded.length);
+        if (decoded != null) {
+            listener.accept(decoded);
+        }
+    }
+
+    /** Sets the receiver of later memberships. */
+    void setListener(Consumer<Membership> newListener) {
+        listener = newListener;
     }
 
     /** Returns the membership as an encoded {@code GroupConfiguration} message. */

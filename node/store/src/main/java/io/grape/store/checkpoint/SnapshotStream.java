@@ -34,6 +34,7 @@ final class SnapshotStream {
     private final byte[] manifest;
     private volatile boolean closed;
     private volatile boolean indexUnreadable;
+    private volatile boolean damaged;
     private @Nullable ImageReader currentFile;
     private int currentSection = NONE;
     private int currentFileIndex = NONE;
@@ -106,7 +107,7 @@ final class SnapshotStream {
     /**
      * Reads and verifies a block on the worker thread.
      *
-     * @return false if the stream was closed or an index file is unreadable
+     * @return false if the stream was closed, is {@linkplain #isDamaged damaged}, or an index file is unreadable
      * @throws FaultException with {@code DATA_CORRUPT}; the corruption is also recorded for the next startup
      */
     boolean load(int block, BlockChecksums reader) {
@@ -118,8 +119,7 @@ final class SnapshotStream {
             if (indexFile != null) {
                 return loadIndex(indexFile, block, reader);
             }
-            read(block, reader);
-            return true;
+            return read(block, reader);
         } catch (FaultException corruption) {
             directory.markCorrupt(corruption);
             throw corruption;
@@ -138,7 +138,7 @@ final class SnapshotStream {
         }
     }
 
-    private void read(int block, BlockChecksums reader) {
+    private boolean read(int block, BlockChecksums reader) {
         StoreSection section = checkpoint.manifest().stores().get(layout.section(block));
         StoreImage image = section.image(directory.collections());
         int file = layout.file(block);
@@ -152,6 +152,10 @@ final class SnapshotStream {
         }
         int actual = reader.read(source, image.fileBytes(file), layout.indexInFile(block));
         if (actual != layout.checksum(block)) {
+            if (directory.damage().toleratesBlock(section, directory.collections(), file, layout.indexInFile(block))) {
+                damaged = true;
+                return false;
+            }
             throw CheckpointManifest.corruptionError(
                     image.directory().resolve(image.fileName(file)),
                     (long) layout.indexInFile(block) * StoreSection.BLOCK_BYTES,
@@ -159,6 +163,7 @@ final class SnapshotStream {
                     "0x" + Integer.toHexString(actual));
         }
         reader.bytes().clear();
+        return true;
     }
 
     /** A damaged copy of an index says nothing about the replica, so it is not reported as corruption. */
@@ -181,6 +186,11 @@ final class SnapshotStream {
     /** Returns whether the stream cannot be completed, and must be replaced by one without indexes. */
     boolean isIndexUnreadable() {
         return indexUnreadable;
+    }
+
+    /** Returns whether the stream cannot be completed, because a block has damage that the replica tolerates. */
+    boolean isDamaged() {
+        return damaged;
     }
 
     private void closeFile() {

@@ -18,6 +18,9 @@ public record StoreSection(int collectionId, long installedAt, StoreManifest man
     /** Size of a checksummed block. */
     public static final int BLOCK_BYTES = 1 << 20;
 
+    /** Replaces the checksum of a block with a damaged vector or payload, so that the block never passes as intact. */
+    public static final int DAMAGED_BLOCK = 0xDA3A6ED0;
+
     /** Returns the name of the store's directory within the group's directory. */
     public String directoryName() {
         return directoryName(collectionId, installedAt);

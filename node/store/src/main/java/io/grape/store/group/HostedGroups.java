@@ -164,14 +164,15 @@ public final class HostedGroups {
         Quarantine quarantine = group.state().quarantine();
         String problem = "the replica of group " + group.groupId() + " on node " + nodeId + " is quarantined: "
                 + quarantine.reason();
-        return members(group.groupId()).stream()
-                        .anyMatch(member -> member != nodeId
-                                && !quarantinedPeers(group.groupId()).contains(member))
+        return !group.state().toleratesDamage()
+                        && members(group.groupId()).stream()
+                                .anyMatch(member -> member != nodeId
+                                        && !quarantinedPeers(group.groupId()).contains(member))
                 ? request.reject(ErrorCode.QUARANTINED, problem + "; use another replica until this one is rebuilt")
                 : request.reject(
                         ErrorCode.DATA_CORRUPT,
                         problem
-                                + "; the group has no intact replica, so restart the node to replay its log, and restore a backup if that fails");
+                                + "; the group has no intact replica, so stop the node and salvage its data with 'grape recover DIR --data DIR.recovered', or restore a backup");
     }
 
     /** Returns the metadata group. */

@@ -7,6 +7,7 @@ import io.grape.store.filter.FieldValues;
 import io.grape.store.filter.PayloadReader;
 import io.grape.store.text.TextAnalyzer;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
@@ -90,6 +91,15 @@ final class DocumentBuilder {
             hash = 31 * hash + view.read(row, column, stored).digest();
         }
         return hash;
+    }
+
+    /** Returns whether a row is intact and has the given {@link #fingerprint}. */
+    boolean hasFingerprint(StoreView view, int row, long expected) {
+        try {
+            return fingerprint(view, row) == expected;
+        } catch (DamagedPointException recordedByStore) {
+            return false;
+        }
     }
 
     /** Returns the document of a live row, which is valid until the next call. */

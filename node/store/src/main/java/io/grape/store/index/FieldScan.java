@@ -3,6 +3,7 @@ package io.grape.store.index;
 import io.grape.model.PayloadPath;
 import io.grape.model.schema.IndexType;
 import io.grape.store.filter.PayloadReader;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -79,12 +80,16 @@ final class FieldScan {
         }
         if (!source.staleRows().cardinalityExceeds(MAX_COUNTED_STALE_ROWS)) {
             PayloadReader payloads = new PayloadReader().require(path);
-            source.forEachLive(
-                    source.staleRows(),
-                    row -> count[0] += field.values(payloads.read(view.store(), row, view.meter()))
+            source.forEachLive(source.staleRows(), row -> {
+                try {
+                    count[0] += field.values(payloads.read(view.store(), row, view.meter()))
                                     .isEmpty()
                             ? 0
-                            : 1);
+                            : 1;
+                } catch (DamagedPointException recordedByStore) {
+                    // The point is not indexed. Clients fetch this count with the schema, so it must not fail.
+                }
+            });
         }
         return count[0];
     }

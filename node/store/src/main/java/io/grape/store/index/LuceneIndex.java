@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.query.StoreView;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,6 +56,8 @@ final class LuceneIndex implements Closeable {
 
     /** Indexed rows whose documents were built for an earlier layout. */
     private final RoaringBitmap outdated = new RoaringBitmap();
+    /** Rows that have no document because a value is damaged. Searches read them, and fail if they need that value. */
+    private final RoaringBitmap damaged = new RoaringBitmap();
 
     private Map<IndexReader.CacheKey, Integer> firstRows = Map.of();
     private IndexLayout layout;
@@ -99,7 +102,7 @@ final class LuceneIndex implements Closeable {
                     int row = lookup.row(fingerprints.docID());
                     if (row != StoreView.NO_ROW) {
                         boolean valid =
-                                view.isLive(row) && fingerprints.longValue() == documents.fingerprint(view, row);
+                                view.isLive(row) && documents.hasFingerprint(view, row, fingerprints.longValue());
                         (valid ? indexed : invalid).add(row);
                     }
                 }
@@ -131,6 +134,7 @@ final class LuceneIndex implements Closeable {
         view.forEachChangedRow(sequence, changed::add);
         sequence = view.sequence();
         pending.or(changed);
+        damaged.andNot(changed);
         // Rows without any document come first, because every search has to read them.
         pending.or(outdated.limit(Math.max(0, maxRows - pending.getCardinality())));
         delete(RoaringBitmap.and(pending, indexed));
@@ -140,8 +144,12 @@ final class LuceneIndex implements Closeable {
         for (int added = 0; added < maxRows && rows.hasNext() && !stop.getAsBoolean(); ) {
             row = rows.next();
             if (view.isLive(row)) {
-                writer.addDocument(documents.build(view, row));
-                indexed.add(row);
+                try {
+                    writer.addDocument(documents.build(view, row));
+                    indexed.add(row);
+                } catch (DamagedPointException recordedByStore) {
+                    damaged.add(row);
+                }
                 added++;
             }
         }
@@ -167,7 +175,13 @@ final class LuceneIndex implements Closeable {
             firstRows = known;
             indexed.runOptimize();
             return new IndexSnapshot(
-                    reader, segments, usable, sequence, indexed.clone(), pending.clone(), new Object());
+                    reader,
+                    segments,
+                    usable,
+                    sequence,
+                    indexed.clone(),
+                    RoaringBitmap.or(pending, damaged),
+                    new Object());
         } catch (IOException | RuntimeException ex) {
             IOUtils.closeWhileHandlingException(reader);
             throw ex;

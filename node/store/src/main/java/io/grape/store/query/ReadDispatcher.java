@@ -7,8 +7,11 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.state.Collection;
+import io.grape.store.state.DamagedPoints;
 import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.WorkMeter;
@@ -43,6 +46,12 @@ final class ReadDispatcher implements ReadExecutor {
         }
         try {
             return handler.execute(request, group, meter);
+        } catch (DamagedPointException damage) {
+            Collection collection = group.state().catalog().byId(request.collectionId());
+            if (collection == null) {
+                return Rejections.unknownCollection(request);
+            }
+            throw DamagedPoints.error(collection, damage);
         } catch (RuntimeException e) {
             if (group.state().quarantine().enterIfCorrupt(e)) {
                 return groups.rejectQuarantined(request, group);

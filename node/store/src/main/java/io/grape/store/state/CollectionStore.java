@@ -6,8 +6,10 @@ import io.grape.store.index.StoreIndex;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
+import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
 
 /**
@@ -97,6 +99,14 @@ public interface CollectionStore extends AutoCloseable {
     /** Returns the payload and sparse vector indexes. */
     default StoreIndex payloadIndex() {
         return StoreIndex.NONE;
+    }
+
+    /** Sets whether the store stays in use when a vector or payload is damaged. */
+    default void setDamagePolicy(StoreDamage.Policy policy) {}
+
+    /** Returns the read failures of up to {@code limit} live points that are known to be damaged. */
+    default List<DamagedPointException> damagedPoints(int limit) {
+        return List.of();
     }
 
     /** Closes a store whose files will never be reopened. */

@@ -9,8 +9,10 @@ import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
+import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -182,6 +184,16 @@ public final class MappedStore implements CollectionStore {
     @Override
     public long scrub(long maxBytes) {
         return store.scrub(maxBytes);
+    }
+
+    @Override
+    public void setDamagePolicy(StoreDamage.Policy policy) {
+        store.damage().setPolicy(policy);
+    }
+
+    @Override
+    public List<DamagedPointException> damagedPoints(int limit) {
+        return store.damagedPoints(limit);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.grape.store.state;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,9 +32,15 @@ public final class Quarantine {
         listener = newListener;
     }
 
-    /** Quarantines the local replica if a failure or one of its causes reports corruption, and returns whether so. */
+    /**
+     * Returns whether a failure or one of its causes reports corruption. If so, quarantines the local replica, unless
+     * the corruption is a damaged point that its store tolerates.
+     */
     public boolean enterIfCorrupt(Throwable failure) {
         for (Throwable link = failure; link != null; link = link.getCause()) {
+            if (link instanceof DamagedPointException) {
+                return true;
+            }
             if ((link instanceof VectorsException stored && stored.reason() == Reason.CORRUPT_FILE)
                     || (link instanceof FaultException fault && fault.code() == ErrorCode.DATA_CORRUPT)) {
                 enter(String.valueOf(link.getMessage()));
@@ -48,7 +55,7 @@ public final class Quarantine {
         activate(reason, true);
     }
 
-    /** Quarantines a replica that cannot read its next log entry. Its stores and checkpoints remain valid. */
+    /** Quarantines a replica that cannot read or apply its next log entry. Its checkpoints remain valid. */
     public void enterForCorruptEntry(String reason) {
         activate(reason, false);
     }

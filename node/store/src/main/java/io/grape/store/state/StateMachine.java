@@ -17,6 +17,7 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.segment.StoreDamage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private long index;
     private long timeAdvances;
     private StoreDisposal disposal = StoreDisposal.IMMEDIATE;
+    private volatile StoreDamage.Policy damagePolicy = StoreDamage.Policy.NEVER;
 
     /**
      * @param stores creates the stores of new collections
@@ -93,6 +95,16 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Sets how dropped and replaced stores are closed. Call before the apply thread starts. */
     public void setDisposal(StoreDisposal newDisposal) {
         disposal = newDisposal;
+    }
+
+    /** Sets whether collections stay in use despite damaged points. Call before any state is loaded or applied. */
+    public void setDamagePolicy(StoreDamage.Policy policy) {
+        damagePolicy = policy;
+    }
+
+    /** Returns whether damaged points are tolerated, because no peer could repair this replica. Thread-safe. */
+    public boolean toleratesDamage() {
+        return damagePolicy.toleratesDamage();
     }
 
     /** Sets the feature version above which this replica stops. Call before any state is loaded or applied. */
@@ -390,6 +402,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     private void install(Catalog next) {
+        next.all().forEach(collection -> collection.store().setDamagePolicy(damagePolicy));
         next.all().forEach(collection -> collection.store().payloadIndex().define(collection.schema()));
         catalog = next;
     }

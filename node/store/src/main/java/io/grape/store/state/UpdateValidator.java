@@ -72,6 +72,7 @@ public final class UpdateValidator {
     @SuppressWarnings("UnusedVariable")
     private static void checkOperations(
             List<Update> operations, BitSet shards, Collection collection, StateMachine state) {
+        DamageCheck.check(operations, collection, state);
         // The schema is checked only in apply, so that a retry of an applied update gets its recorded outcome.
     }
 }

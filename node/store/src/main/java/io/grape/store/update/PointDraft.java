@@ -247,11 +247,26 @@ public final class PointDraft {
         return effect() == Effect.ROW ? fixedRowBytes(schema) + variableBytes : METADATA_BYTES + payloadBytes().length;
     }
 
+    /**
+     * Reads the stored values that the changes leave in place, and starts the scratch row with the vectors among them.
+     * Replaced values are not read, so they may be damaged.
+     */
+    public void readKeptValues() {
+        var _ = payloadBytes();
+        scratch.reset(id.high(), id.low(), version);
+        Row stored = new Row();
+        for (Column column : view.columns()) {
+            if (keepsStoredVectors && !vectors.containsKey(column.id())) {
+                scratch.copyValue(view.read(row, column.id(), stored), column.id());
+            }
+        }
+    }
+
     /** Builds the row to write in the scratch buffer. Unchanged vectors keep their checksums. */
     public Row toRow() {
         byte[] payload = payloadBytes();
         if (keepsStoredVectors && effect() == Effect.ROW) {
-            view.read(row, scratch).version(version);
+            readKeptValues();
         } else {
             scratch.reset(id.high(), id.low(), version);
         }

@@ -7,6 +7,7 @@ import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.segment.MismatchHandler;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,13 +30,14 @@ class BlockChecksumsTest {
         try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 8 << 20));
                 FileChannel file = putAndOpen(store, row, name)) {
             StoreImage first = new StoreImage(directory, store.captureManifest(1));
-            StoreSection previous = new StoreSection(1, 0, first.manifest(), checksums.compute(first, null, _ -> {}));
+            StoreSection previous = new StoreSection(
+                    1, 0, first.manifest(), checksums.compute(first, null, MismatchHandler.THROW, _ -> {}));
             store.put(row);
             StoreImage second = new StoreImage(directory, store.captureManifest(2));
 
             file.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}), 64);
 
-            assertThatThrownBy(() -> checksums.compute(second, previous, _ -> {}))
+            assertThatThrownBy(() -> checksums.compute(second, previous, MismatchHandler.THROW, _ -> {}))
                     .hasMessageContaining(name + " is corrupt");
         }
     }

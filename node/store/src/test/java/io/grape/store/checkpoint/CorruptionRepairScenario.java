@@ -358,16 +358,16 @@ class CorruptionRepairScenario {
     @Test
     void singleNodeDoesNotRestartAfterDetectingCorruption() throws Exception {
         createSingleNode();
-        flipBit(newest(directory.resolve("n1").resolve("collections"), "payload-0"), 64 + 2);
+        flipBit(newest(directory.resolve("n1").resolve("collections"), "rows-0"), 64 + 48);
         try (CheckpointCluster cluster = new CheckpointCluster(
                 directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             CheckpointReplica failing = cluster.start(1);
             failing.checkpoints().verifyInBackground();
-            assertFailure(cluster, "payload-0", () -> {});
+            assertFailure(cluster, "rows-0", () -> {});
             cluster.kill(1);
             assertThatThrownBy(() -> cluster.start(1))
                     .hasMessageContainingAll(
-                            "payload-0", "offset 0", "expected CRC32C", "recorded in", "restore a backup");
+                            "rows-0", "offset 0", "expected CRC32C", "recorded in", "restore a backup");
         }
     }
 

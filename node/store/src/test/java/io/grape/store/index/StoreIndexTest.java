@@ -8,6 +8,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.where.WhereParser;
+import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -111,6 +112,24 @@ class StoreIndexTest {
         fixture.task.run();
         assertThat(fixture.corruptions).singleElement().asString().contains(path.toString());
         assertThat(fixture.scheduledDelaysNs).isEmpty();
+    }
+
+    @Test
+    void toleratedDamageIsLeftOutOfTheIndexAndFailsFilters() throws IOException {
+        fixture.store.checkpoint(0);
+        fixture.task.run();
+        fixture.close();
+        try (var file = new RandomAccessFile(
+                fixture.store.directory().resolve("payload-0").toFile(), "rw")) {
+            file.seek(10_000);
+            file.write(new byte[100]);
+        }
+        fixture.open();
+        fixture.store.damage().setPolicy(() -> true);
+        fixture.task.run();
+        assertThat(fixture.corruptions).isEmpty();
+        assertThat(fixture.index.pendingRows()).isZero();
+        assertThatThrownBy(this::assertAnswers).isInstanceOf(DamagedPointException.class);
     }
 
     @Test
