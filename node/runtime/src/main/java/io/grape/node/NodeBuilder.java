@@ -397,7 +397,9 @@ final class NodeBuilder {
             @Override
             public Replies replies(int groupId, LocalReplicas owner) {
                 int pipelineId = owner.journalOf(groupId).config().pipelineId();
-                return new ReplyPublisher(registry, groupId, owner::tableEpoch, applyRecorders.get(pipelineId));
+                var replies = new ReplyPublisher(registry, groupId, owner::tableEpoch, applyRecorders.get(pipelineId));
+replies.setDisk(telemetry.budget().disk());
+return replies;
             }
 
             @Override
@@ -549,12 +551,14 @@ final class NodeBuilder {
         boolean isMetadataOnly = pipelineId == 0 && layout.dataPipelines() > 0;
         int segmentBytes =
                 (isMetadataOnly ? METADATA_SEGMENT_MIB : config.journal().segmentMib()) << 20;
-        return JournalConfig.defaults(directory, config.nodeId(), pipelineId)
+        // A segment can be created for as long as writes are accepted.
+long minFreeBytes = Math.max(0, ((long) config.journal().minFreeMib() << 20) - segmentBytes);
+return JournalConfig.defaults(directory, config.nodeId(), pipelineId)
                 .withSizes(segmentBytes, MAX_BATCH_BYTES, MessageLimits.MAX_ENTRY_BYTES)
                 .withSyncPolicy(
                         config.syncPolicy(),
                         TimeUnit.MILLISECONDS.toNanos(config.timing().syncIntervalMs()))
-                .withMinFreeAndSalt((long) config.journal().minFreeMib() << 20, new SecureRandom().nextInt());
+                .withMinFreeAndSalt(minFreeBytes, new SecureRandom().nextInt());
     }
 
     /** The peer list starts empty and is updated as membership changes. */

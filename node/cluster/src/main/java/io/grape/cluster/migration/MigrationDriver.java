@@ -1,5 +1,6 @@
 package io.grape.cluster.migration;
 
+import io.grape.store.state.CollectionStore;
 import io.grape.cluster.PeriodicTask;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
@@ -418,7 +419,9 @@ public final class MigrationDriver implements PeriodicTask {
         OwnedShards shards = (OwnedShards) destination.commands();
         for (Collection collection : destination.catalog().all()) {
             long points = shards.incomingRows(collection.id()) + Math.min(shardRows, MAX_UNAPPLIED_ROWS);
-            if (points > 0 && collection.store().checkCapacity(points, shards.incomingBytes()) != ErrorCode.OK) {
+            CollectionStore store = collection.store();
+long bytes = shards.incomingBytes();
+if (points > 0 && (store.checkCapacity(points, bytes) != ErrorCode.OK || !store.disk().fits(store.growthBytes(points, bytes)))) {
                 return false;
             }
         }

@@ -146,7 +146,7 @@ public final class ConfigKeys {
                     "journal",
                     "min-free-mib",
                     MIB,
-                    "Disk space that the journal, stores and indexes must leave free",
+                    "Free disk space below which writes that add data are rejected",
                     config -> config.journal().minFreeMib()),
             new ConfigKey(
                     "checkpoint",

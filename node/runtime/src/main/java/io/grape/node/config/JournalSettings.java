@@ -4,7 +4,7 @@ package io.grape.node.config;
  * Journal size and checkpoint settings.
  *
  * @param segmentMib size of each segment file, which is preallocated with zeros
- * @param minFreeMib disk space that the journal, stores and indexes must leave free
+ * @param minFreeMib free disk space below which writes that add data are rejected
  * @param checkpoint when to take checkpoints, which allow the journal to be truncated
  */
 public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {

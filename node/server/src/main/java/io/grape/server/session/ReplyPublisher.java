@@ -1,5 +1,7 @@
 package io.grape.server.session;
 
+import org.jspecify.annotations.Nullable;
+import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Principal;
@@ -45,6 +47,7 @@ public final class ReplyPublisher implements ResponseSender {
     private final WriteReplyEncoder writeReply = new WriteReplyEncoder();
     private final ErrorReplyEncoder errorReply = new ErrorReplyEncoder();
     private final ReplyRecorder recorder;
+private @Nullable DiskSpaceMonitor disk;
 
     /** Creates a publisher without a shard table epoch, for threads that never send {@code NOT_OWNER}. */
     public ReplyPublisher(SessionRegistry sessions, int groupId) {
@@ -71,6 +74,12 @@ public final class ReplyPublisher implements ResponseSender {
         this.tableEpoch = tableEpoch;
         this.recorder = recorder;
     }
+
+/**
+     * Adds the free space and the threshold to the {@code STORAGE_FULL} errors of committed writes. Their recorded
+     * message is replicated state, so it cannot contain values that differ between nodes.
+     */
+public void setDisk(DiskSpaceMonitor monitor) { disk = monitor; }
 
     @Override
     @HotPath
@@ -115,7 +124,8 @@ public final class ReplyPublisher implements ResponseSender {
 
     @Override
     public void rejected(long sessionId, long correlationId, GrapeException reason) {
-        rejected(sessionId, correlationId, reason.code(), -1, String.valueOf(reason.getMessage()));
+        String space = disk != null && reason.code() == ErrorCode.STORAGE_FULL ? "; " + disk.describe() : "";
+rejected(sessionId, correlationId, reason.code(), -1, reason.getMessage() + space);
     }
 
     @Override

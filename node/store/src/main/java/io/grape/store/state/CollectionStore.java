@@ -46,15 +46,27 @@ public interface CollectionStore extends AutoCloseable {
     StoreView newView();
 
     /**
-     * Returns {@code OK} if the additional points and payload bytes fit, otherwise {@code MEMORY_LIMIT} or
-     * {@code STORAGE_FULL}.
+     * Returns {@code OK} if the additional points and payload bytes fit, {@code MEMORY_LIMIT} if they exceed a budget, or
+     * {@code STORAGE_FULL} if they exceed the {@link StoreCeilings}. Disk space is checked with {@link #disk}.
      */
     @HotPath
     ErrorCode checkCapacity(long points, long payloadBytes);
 
     /** Completes an error message whose subject failed {@link #checkCapacity} with {@code STORAGE_FULL}. */
-    default String describeDiskShortage(long points, long payloadBytes) {
-        return "needs more disk space than is free";
+    default String describeCeiling(long points) {
+        return "exceeds the capacity of the store";
+    }
+
+    /** Returns the monitor of the volume that holds the store. */
+    @HotPath
+    default DiskSpaceMonitor disk() {
+        return DiskSpaceMonitor.UNLIMITED;
+    }
+
+    /** Returns the disk space that writes of this size may need, including whole new files. Thread-safe. */
+    @HotPath
+    default long growthBytes(long points, long bytes) {
+        return bytes;
     }
 
     /** Like {@link #checkCapacity}, but only for the limits that all stores on the node share. */

@@ -17,7 +17,10 @@ import org.agrona.concurrent.NanoClock;
  * <p>Run the agent on a thread that may block on file I/O. The accessors are thread-safe.
  */
 public final class DiskSpaceMonitor implements Agent, DiskSpace {
-    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Always reports enough space. */
+static final DiskSpaceMonitor UNLIMITED = new DiskSpaceMonitor(() -> Long.MAX_VALUE, 0, () -> 0);
+
+private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier freeSpaceProbe;
     private final long reservedBytes;
@@ -29,7 +32,7 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
      * Creates a monitor that assumes unlimited space until the first {@link #refresh}.
      *
      * @param freeSpaceProbe returns the volume's free bytes
-     * @param reservedBytes space reserved for checkpoints, deletes and restart, which points and indexes may not use
+     * @param reservedBytes free space below which writes that add data are rejected
      */
     public DiskSpaceMonitor(LongSupplier freeSpaceProbe, long reservedBytes, NanoClock clock) {
         this.freeSpaceProbe = freeSpaceProbe;
@@ -37,10 +40,7 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
         this.clock = clock;
     }
 
-    /** Returns a monitor that always reports enough space. */
-    static DiskSpaceMonitor unlimited() {
-        return new DiskSpaceMonitor(() -> Long.MAX_VALUE, 0, () -> 0);
-    }
+    
 
     /** Reads the current free space. Thread-safe, but may block. */
     public void refresh() {
@@ -56,21 +56,35 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
         return 0;
     }
 
-    /** Returns whether the additional bytes fit without using the reserve. */
+    /**
+     * Returns whether writes that need the bytes may be accepted. They may use half of the reserve, so that the threshold
+     * is the same for small and large requests. The other half is for checkpoints, deletes and restart.
+     */
     @HotPath
     public boolean fits(long bytes) {
-        return freeBytes - reservedBytes >= bytes;
+        return freeBytes >= requiredBytes(bytes);
     }
 
-    /** Returns whether a compaction may write the bytes. It may use half of the reserve, because it frees space. */
+    @HotPath
+    private long requiredBytes(long bytes) {
+        return Math.max(reservedBytes, reservedBytes / 2 + bytes);
+    }
+
+    /** Returns whether a compaction may write the bytes. It also runs below the threshold, because it frees space. */
     public boolean fitsCompaction(long bytes) {
-        return bytes <= 0 || fits(bytes - reservedBytes / 2);
+        return bytes <= 0 || freeBytes >= reservedBytes / 2 + bytes;
     }
 
     /** Completes an error message whose subject needs bytes that do not {@linkplain #fits fit}. */
     public String describeShortage(long bytes) {
-        return "needs " + bytes + " bytes of disk space plus a reserve of " + reservedBytes
-                + " (journal.min-free-mib), but the node has " + freeBytes + " bytes free; free some space and retry";
+        return "needs " + requiredBytes(bytes) + " bytes of free disk space, but " + describe()
+                + "; free some space or drop a collection";
+    }
+
+    /** States the free space and the threshold. */
+    public String describe() {
+        long free = freeBytes;
+        return "the node has " + free + " bytes free (" + (free >> 20) + " MiB) and journal.min-free-mib is " + (reservedBytes >> 20);
     }
 
     /** Returns the free space at the last poll. */

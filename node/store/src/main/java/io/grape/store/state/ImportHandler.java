@@ -31,14 +31,8 @@ final class ImportHandler implements WriteHandler {
             return Rejections.invalidBatchSize(
                     request, count, "rows", limits.node().maxBatchPoints());
         }
-        long bytes =
-                request.length() + limits.maxInFlightBytes() + state.commands().incomingBytes();
         // The writes in flight are assumed to have rows of the same size.
-        long points = count * bytes / request.length();
-        ErrorCode code = collection.store().checkCapacity(points, bytes);
-        return code == ErrorCode.OK
-                ? code
-                : UpsertHandler.noCapacity(request, code, collection, limits.node(), points, bytes);
+return StorageAdmission.check(request, state, limits, collection, Math.max(1, request.length() / count));
     }
 
     @Override

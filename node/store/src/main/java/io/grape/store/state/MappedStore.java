@@ -68,7 +68,8 @@ public final class MappedStore implements CollectionStore {
         return collection.unindexedRows();
     }
 
-    /** Returns the monitor of the volume that holds the store. */
+    @Override
+@HotPath
     public DiskSpaceMonitor disk() {
         return budget.disk();
     }
@@ -131,12 +132,15 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
-    public String describeDiskShortage(long points, long payloadBytes) {
-        if (!StoreCeilings.PLATFORM.allow(store, points)) {
-            return StoreCeilings.PLATFORM.describeExcess(store, points);
-        }
-        return budget.disk().describeShortage(store.newFileBytes(points, payloadBytes));
-    }
+    public String describeCeiling(long points) {
+return StoreCeilings.PLATFORM.describeExcess(store, points);
+}
+
+@Override
+@HotPath
+public long growthBytes(long points, long bytes) {
+return bytes + store.newFileBytes(points, bytes);
+}
 
     @Override
     public ErrorCode checkNodeCapacity(long bytes) {

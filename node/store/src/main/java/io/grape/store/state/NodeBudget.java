@@ -30,20 +30,17 @@ public final class NodeBudget {
 
     /** Creates a budget that does not check disk space. */
     public NodeBudget(long limitBytes) {
-        this(limitBytes, DiskSpaceMonitor.unlimited());
+        this(limitBytes, DiskSpaceMonitor.UNLIMITED);
     }
 
-    /**
-     * Returns {@code OK} if the additional bytes fit, {@code MEMORY_LIMIT} if they exceed the budget, or
-     * {@code STORAGE_FULL} if they exceed the available disk space.
-     */
+    /** Returns {@code OK} if the additional bytes fit in the budget, otherwise {@code MEMORY_LIMIT}. */
     @HotPath
     public ErrorCode checkCapacity(long bytes) {
         // Summing visits every store, which a node without a quota need not pay for on each write.
         if (limitBytes < NodeLimits.UNLIMITED_BYTES && usedBytes() > limitBytes - bytes) {
             return ErrorCode.MEMORY_LIMIT;
         }
-        return disk.fits(bytes) ? ErrorCode.OK : ErrorCode.STORAGE_FULL;
+        return ErrorCode.OK;
     }
 
     /** Returns the disk space monitor. */

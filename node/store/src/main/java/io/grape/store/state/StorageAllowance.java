@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import java.util.function.LongPredicate;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.update.PointDraft;
@@ -23,29 +24,36 @@ record StorageAllowance(long limit, boolean isDiskLimit) {
     /**
      * Measures the free space of a collection on this node. An update that needs no space is always allowed.
      *
-     * @param pendingBytes size of this request and of all others that may be in flight
+     * @param maxInFlightBytes maximum size of the other requests that may be in flight
      */
-    static StorageAllowance measure(StateMachine state, Collection collection, long pendingBytes) {
+    static StorageAllowance measure(StateMachine state, Collection collection, long requestBytes, long maxInFlightBytes) {
         // Read the total first. An update that finishes in between then counts twice instead of not at all.
         long total = state.updatedBytes();
-        long reserved = pendingBytes + state.commands().incomingBytes();
-        long rowBytes = PointDraft.fixedRowBytes(collection.schema());
-        int groups = estimateGroups(state.commands());
-        long allowed = 0;
-        for (long extra = 0; extra <= MAX_EXTRA_BYTES; extra = Math.max(MIN_EXTRA_BYTES, 2 * extra)) {
-            long bytes = reserved + HEADROOM_DIVISOR * extra;
-            ErrorCode code = collection.store().checkCapacity(bytes / rowBytes, bytes);
-            if (code == ErrorCode.OK) {
-                // Every group on the node may be about to apply the same operation.
-                code = collection.store().checkNodeCapacity(HEADROOM_DIVISOR * extra * groups);
-            }
-            if (code != ErrorCode.OK) {
-                return new StorageAllowance(total + allowed, code == ErrorCode.STORAGE_FULL);
-            }
-            allowed = pendingBytes + extra;
-        }
-        return new StorageAllowance(total + allowed, false);
-    }
+        long incoming = state.commands().incomingBytes();
+long rowBytes = PointDraft.fixedRowBytes(collection.schema());
+// Every group on the node may be about to apply the same operation.
+int groups = estimateGroups(state.commands());
+CollectionStore store = collection.store();
+
+long maxPending = requestBytes + maxInFlightBytes;
+long inBudget = allowedBytes(maxPending, extra -> {
+    long bytes = maxPending + incoming + extra;
+    return store.checkCapacity(bytes / rowBytes, bytes) == ErrorCode.OK && store.checkNodeCapacity(extra * groups) == ErrorCode.OK;
+});
+long pending = requestBytes + state.pendingWrites().bytes();
+long onDisk = allowedBytes(pending, extra -> StorageAdmission.fitsDisk(collection, pending + incoming + extra, rowBytes) && store.disk().fits(extra * groups));
+boolean isAtCeiling = store.checkCapacity(maxPending / rowBytes, maxPending) == ErrorCode.STORAGE_FULL;
+return new StorageAllowance(total + Math.min(inBudget, onDisk), onDisk <= inBudget || isAtCeiling);
+}
+
+/** Returns the pending bytes plus a share of the most that fits besides, or 0 if not even they fit. */
+private static long allowedBytes(long pendingBytes, LongPredicate fitsExtra) {
+long allowed = 0;
+for (long extra = 0; extra <= MAX_EXTRA_BYTES && fitsExtra.test(HEADROOM_DIVISOR * extra); extra = Math.max(MIN_EXTRA_BYTES, 2 * extra)) {
+allowed = pendingBytes + extra;
+}
+return allowed;
+}
 
     private static int estimateGroups(GroupCommands commands) {
         int owned = 0;

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.update.PointDraft;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -40,11 +41,14 @@ final class UpdateHandler implements WriteHandler {
             return code;
         }
         int points = Math.min(decoder.vectorPoints(), request.length());
-        if (points > 0 && collection.store().shouldThrottle(points)) {
+        ErrorCode space = StorageAdmission.checkDisk(request, state, collection, PointDraft.fixedRowBytes(collection.schema()));
+// An update without vectors may need no space, which its allowance decides.
+if (space == ErrorCode.BACK_PRESSURE || (space != ErrorCode.OK && points > 0)) { return space; }
+if (points > 0 && collection.store().shouldThrottle(points)) {
             return ErrorCode.BACK_PRESSURE;
         }
         StorageAllowance allowance =
-                StorageAllowance.measure(state, collection, limits.maxInFlightBytes() + request.length());
+                StorageAllowance.measure(state, collection, request.length(), limits.maxInFlightBytes());
         UnsafeBuffer frame = new UnsafeBuffer(new byte[request.length()]);
         frame.putBytes(0, request.buffer(), request.offset(), request.length());
         new UpdateEncoder()

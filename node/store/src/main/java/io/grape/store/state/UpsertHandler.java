@@ -33,11 +33,7 @@ final class UpsertHandler implements WriteHandler {
         if (!upsert.isConsistent()) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
-        ErrorCode code = checkCapacity(
-                request,
-                limits.node(),
-                collection,
-                limits.maxInFlightBytes() + state.commands().incomingBytes());
+        ErrorCode code = StorageAdmission.check(request, state, limits, collection, StorageAdmission.plainPointBytes(collection));
         if (code != ErrorCode.OK) {
             return code;
         }
@@ -85,18 +81,7 @@ final class UpsertHandler implements WriteHandler {
         outcome.finish(count, count - (int) (collection.store().size() - sizeBefore));
     }
 
-    /**
-     * Checks that the store can hold this batch in addition to unapplied entries and incoming shards. A committed
-     * entry must be applied, so a lack of capacity has to be detected before the append.
-     */
-    @HotPath
-    private ErrorCode checkCapacity(RequestView request, NodeLimits limits, Collection collection, long pendingBytes) {
-        long minPointBytes = UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) collection.dimension() * Float.BYTES;
-        long points = upsert.count() + pendingBytes / minPointBytes;
-        long bytes = upsert.payloadsLength() + pendingBytes;
-        ErrorCode code = collection.store().checkCapacity(points, bytes);
-        return code == ErrorCode.OK ? code : noCapacity(request, code, collection, limits, points, bytes);
-    }
+    
 
     @HotPath
     private ErrorCode checkPoints(RequestView request, Collection collection, NodeLimits limits) {
@@ -162,18 +147,5 @@ final class UpsertHandler implements WriteHandler {
                         + "; store large documents elsewhere and put a reference in the payload");
     }
 
-    static ErrorCode noCapacity(
-            RequestView request, ErrorCode code, Collection collection, NodeLimits limits, long points, long bytes) {
-        String write = "writing " + request.length() + " bytes to collection '" + collection.name()
-                + "', together with the writes that may be in flight, ";
-        if (code == ErrorCode.STORAGE_FULL) {
-            return request.reject(code, write + collection.store().describeDiskShortage(points, bytes));
-        }
-        return request.reject(
-                code,
-                write + "could exceed limits.budget-mib (" + (limits.budgetBytes() >> 20)
-                        + ", shared by the groups) or limits.node-budget-mib (" + (limits.nodeBudgetBytes() >> 20)
-                        + "); delete points, raise the budget, or lower limits.in-flight-mib ("
-                        + (limits.inFlightBytes() >> 20) + ")");
-    }
+    
 }

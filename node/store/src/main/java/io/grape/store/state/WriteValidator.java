@@ -42,7 +42,9 @@ public final class WriteValidator {
         if (request.sequence() < 1) {
             return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);
         }
-        return handlers.get(request.operation()).validate(request, state, limits);
+        ErrorCode code = handlers.get(request.operation()).validate(request, state, limits);
+if (code == ErrorCode.OK) { state.pendingWrites().add(request.length()); }
+return code;
     }
 
     private static ErrorCode tooLarge(RequestView request) {
