@@ -19,28 +19,60 @@ groups:
           summary: "{{ $labels.instance }} is not ready"
           description: "See /readyz for the reasons."
           runbook: docs/how-to/troubleshooting.md#a-node-is-down-or-a-group-has-no-leader
-      - alert: GrapeGroupWithoutLeader
-        expr: grape_groups{role="leaderless"} > 0
+      - alert: GrapeHealthRed
+        expr: max by (job) (grape_health{status="red"}) == 1
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} reports {{ $value }} groups without a leader"
+          summary: "The cluster is red: some requests fail"
+          description: "Run grape status for the reasons."
+          runbook: docs/how-to/troubleshooting.md#health-is-not-green
+      - alert: GrapeHealthNotGreen
+        expr: min by (job) (grape_health{status="green"}) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster is not green"
+          description: "Run grape status for the reasons."
+          runbook: docs/how-to/troubleshooting.md#health-is-not-green
+      - alert: GrapeGroupWithoutLeader
+        expr: max by (job, reason) (grape_health_reasons{reason=~"no_quorum"}) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} groups report {{ $labels.reason }}"
           description: "Writes to these groups are blocked. Check that a majority of their members are running and connected."
           runbook: docs/how-to/troubleshooting.md#a-node-is-down-or-a-group-has-no-leader
-      - alert: GrapeShardUnavailable
-        expr: grape_shards{state=~"unavailable|corrupt"} > 0
+      - alert: GrapeReplicaStalled
+        expr: max by (job, reason) (grape_health_reasons{reason=~".+_stalled"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} reports {{ $value }} {{ $labels.state }} shards"
-          description: "See /shards for the affected shards."
-          runbook: docs/how-to/troubleshooting.md#a-node-is-down-or-a-group-has-no-leader
+          summary: "{{ $value }} groups report {{ $labels.reason }}"
+          description: "A replica makes no progress. Run grape status to find its node."
+          runbook: docs/how-to/troubleshooting.md#health-is-not-green
+      - alert: GrapeStorageExhausted
+        expr: max by (job, reason) (grape_health_reasons{reason=~"storage_full|memory_limit"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} groups report {{ $labels.reason }}"
+          description: "A node has no space for writes. Run grape status for the node and the limit."
+          runbook: docs/how-to/troubleshooting.md#the-disk-is-full
+      - alert: GrapeDataDamaged
+        expr: max by (job, reason) (grape_health_reasons{reason=~"damaged_points|diverged"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} groups report {{ $labels.reason }}"
+          description: "No replica is known to be intact. Run grape status for the affected data."
+          runbook: docs/how-to/troubleshooting.md#data-is-corrupt
       - alert: GrapeRepairBlocked
-        expr: grape_groups_quarantined > 0
+        expr: max by (job, reason) (grape_health_reasons{reason=~"quarantined"}) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has a corrupt replica that is not being rebuilt"
+          summary: "{{ $value }} groups have a corrupt replica that is not being rebuilt"
           description: "Repair needs a healthy majority of the group. Start its other members."
           runbook: docs/how-to/troubleshooting.md#repair-is-blocked
       - alert: GrapeRepairSlow
@@ -79,13 +111,13 @@ groups:
           summary: "{{ $labels.instance }} observed {{ $value }} leader changes in 10 minutes"
           description: "Check for CPU overload, packet loss and slow disks. Compare grape_journal_sync_seconds with raft.election-timeout-ms."
           runbook: docs/how-to/troubleshooting.md#elections-are-frequent-or-slow
-      - alert: GrapeApplyLag
-        expr: max by (instance) (grape_apply_lag_entries) > 10000
+      - alert: GrapeReplicaLagging
+        expr: max by (job, reason) (grape_health_reasons{reason=~"lagging"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} committed entries waiting to be applied"
-          description: "Reads on this node are delayed or stale. Reduce the write rate if the lag persists."
+          summary: "{{ $value }} groups have a replica that is not keeping up"
+          description: "Reads on that replica are delayed or stale. Reduce the write rate if the lag persists."
           runbook: docs/how-to/scale.md#add-a-node
       - alert: GrapeSlowJournalSync
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(grape_journal_sync_seconds_bucket[5m]))) > 0.1
@@ -109,7 +141,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of free disk space"
-          description: "Upserts fail with STORAGE_FULL when space is low. Free disk space or drop a collection."
+          description: "Writes fail with STORAGE_FULL below journal.min-free-mib. Free disk space or drop a collection."
           runbook: docs/how-to/troubleshooting.md#the-disk-is-full
       - alert: GrapeCheckpointFailed
         expr: increase(grape_checkpoints_failed_total[30m]) > 0

@@ -571,6 +571,7 @@
         <data name="dataDirectory" id="15" type="varStringEncoding" description="Path of the data directory"/>
         <data name="version" id="16" type="varStringEncoding" description="Grape version"/>
         <data name="corruption" id="18" type="varStringEncoding" sinceVersion="4" description="Why the replica is quarantined; empty if it is not"/>
+        <data name="problems" id="22" type="varDataEncoding" sinceVersion="5" description="In the metadata group's status, the health problems that the node observes in any group; see ProblemCodec"/>
     </sbe:message>
     <sbe:message name="RouteReply" id="46" description="Returns the shard table and each group's leader">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -796,6 +797,10 @@
         <field name="sourceNodeId" id="3" type="int32" description="Sender"/>
         <field name="groupId" id="4" type="int32" description="Raft group id"/>
         <field name="isQuarantined" id="5" type="BooleanType" description="Whether the replica has found corruption"/>
+    </sbe:message>
+    <sbe:message name="HealthReport" id="450" sinceVersion="5" description="Peer message: repeated while the sender observes health problems; needs feature version 3">
+        <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
+        <data name="problems" id="2" type="varDataEncoding" description="Replaces the sender's previous report; see ProblemCodec"/>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" sinceVersion="3" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>

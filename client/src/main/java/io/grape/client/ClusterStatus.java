@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ClusterHealth;
+import io.grape.shards.health.Health;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param nodes nodes in ascending id order
  * @param groups groups in ascending id order; the first is the metadata group and the others store points
  * @param shards total number of shards
+ * @param assessment the health of the cluster and of each group
  */
-public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
+public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards, Health assessment) {
     /** Creates a status with unmodifiable copies of the lists. */
     public ClusterStatus {
         nodes = List.copyOf(nodes);
@@ -57,31 +59,6 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
                     .max(Comparator.comparingLong(NodeStatus::term))
                     .map(NodeStatus::leaderNodeId)
                     .orElse(-1);
-        }
-
-        /**
-         * Returns green if no replica is missing and all are intact, can vote and follow one leader; yellow if a majority can vote and
-         * follow one leader, and one replica is intact; and red otherwise.
-         */
-        public ClusterHealth health() {
-            long voters = agreeingVoters();
-            long quarantined =
-                    replicas.stream().filter(NodeStatus::isQuarantined).count();
-            if (voters <= members.size() / 2 || quarantined == replicas.size()) {
-                return ClusterHealth.RED;
-            }
-            return voters >= desiredReplicas() && quarantined == 0 ? ClusterHealth.GREEN : ClusterHealth.YELLOW;
-        }
-
-        private int desiredReplicas() {
-            return replicas.stream().mapToInt(NodeStatus::desiredReplicas).reduce(members.size(), Math::max);
-        }
-
-        private long agreeingVoters() {
-            int leader = leaderNodeId();
-            return replicas.stream()
-                    .filter(status -> leader >= 0 && status.leaderNodeId() == leader && status.isParticipating())
-                    .count();
         }
 
         /** Returns the highest feature version that a replica has activated, or 0 if none responded. */
@@ -126,18 +103,6 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
                     .findFirst()
                     .orElse(null);
         }
-
-        private @Nullable String problemOf(int nodeId) {
-            NodeStatus replica = replica(nodeId);
-            if (replica == null) {
-                return "did not respond";
-            } else if (replica.isQuarantined()) {
-                return "is quarantined: " + replica.corruption();
-            } else if (!replica.isParticipating()) {
-                return "has no vote, because its storage is new, rolled back or under repair";
-            }
-            return replica.leaderNodeId() == leaderNodeId() ? null : "does not follow the leader";
-        }
     }
 
     /** Calls {@code query} with the node id and group id of every replica, and waits for the responses. */
@@ -172,7 +137,11 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
                         group.groupId(), group.members(), responses(pending), shardsOf(table, group.groupId())));
             }
         });
-        return new ClusterStatus(nodes, groups, table.shardCount());
+        return new ClusterStatus(
+                nodes,
+                groups,
+                table.shardCount(),
+                StatusAssessment.of(nodes, groups, LegacyProgressCheck.run(groups, query)));
     }
 
     private static List<NodeStatus> responses(List<CompletableFuture<NodeStatus>> pending) {
@@ -198,39 +167,14 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
                 .count();
     }
 
-    /** Returns the worst {@linkplain Group#health health} of any group. */
+    /** Returns the worst health of any group. */
     public ClusterHealth health() {
-        return groups.stream().map(Group::health).max(Comparator.naturalOrder()).orElseThrow();
+        return assessment.status();
     }
 
     /** Explains why the {@link #health} is not green; empty if it is. */
     public List<String> reasons() {
-        List<String> reasons = new ArrayList<>();
-        List<Integer> unreachable = new ArrayList<>();
-        for (Node node : nodes) {
-            if (node.status() == null) {
-                unreachable.add(node.nodeId());
-                reasons.add("node " + node.nodeId() + " at " + node.endpoint() + " is unreachable");
-            }
-        }
-        for (Group group : groups) {
-            int quorum = group.members().size() / 2 + 1;
-            if (group.agreeingVoters() < quorum) {
-                reasons.add("group " + group.groupId() + " has no quorum: " + group.agreeingVoters() + " of "
-                        + group.members().size() + " replicas follow a leader, but " + quorum + " must");
-            }
-            if (group.members().size() < group.desiredReplicas()) {
-                reasons.add("group " + group.groupId() + " has "
-                        + group.members().size() + " of " + group.desiredReplicas() + " replicas");
-            }
-            for (int nodeId : group.members()) {
-                String problem = group.problemOf(nodeId);
-                if (problem != null && !unreachable.contains(nodeId)) {
-                    reasons.add("the replica of group " + group.groupId() + " on node " + nodeId + " " + problem);
-                }
-            }
-        }
-        return reasons;
+        return assessment.reasons();
     }
 
     /** Returns the leader of the metadata group, or -1 if there is none. */

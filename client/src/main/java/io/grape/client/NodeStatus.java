@@ -1,5 +1,8 @@
 package io.grape.client;
 
+import io.grape.shards.health.Problem;
+import java.util.List;
+
 /**
  * The status of a node and of its replica of one Raft group.
  *
@@ -11,7 +14,8 @@ package io.grape.client;
  * @param durableIndex highest index that is durable under the node's sync policy
  * @param commitIndex highest index known to be committed
  * @param appliedIndex highest index applied to the state machine
- * @param stateHash hash of the applied state; identical on replicas with the same {@code appliedIndex}
+ * @param stateHash hash of the applied state; identical on replicas with the same {@code appliedIndex}, or 0 if the
+ *     replica is quarantined or in the middle of an entry
  * @param points number of points across all collections
  * @param processId the node's operating system process id
  * @param isParticipating false if the replica's storage is new, rolled back or under repair, so that it has no vote
@@ -22,6 +26,8 @@ package io.grape.client;
  * @param desiredReplicas number of replicas that a data group should have; 0 for the metadata group
  * @param activeFeatureVersion the feature version that the replica has activated
  * @param supportedFeatureVersion the highest feature version that the node supports
+ * @param problems in the status of the metadata group, what the node observes about the progress and storage of all its
+ *     groups; otherwise empty
  */
 public record NodeStatus(
         int nodeId,
@@ -42,7 +48,8 @@ public record NodeStatus(
         String corruption,
         int desiredReplicas,
         int activeFeatureVersion,
-        int supportedFeatureVersion) {
+        int supportedFeatureVersion,
+        List<Problem> problems) {
     /** Returns whether the node considers itself the group's leader. */
     public boolean isLeader() {
         return nodeId == leaderNodeId;

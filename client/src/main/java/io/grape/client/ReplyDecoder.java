@@ -10,6 +10,8 @@ import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.model.log.LogDecoder;
+import io.grape.shards.health.Problem;
+import io.grape.shards.health.ProblemCodec;
 import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.rebalance.RebalanceState;
 import java.util.ArrayList;
@@ -144,7 +146,14 @@ final class ReplyDecoder {
                 reply.corruption(),
                 reply.desiredReplicas(),
                 reply.activeFeatureVersion(),
-                reply.supportedFeatureVersion());
+                reply.supportedFeatureVersion(),
+                problems(reply));
+    }
+
+    private static List<Problem> problems(StatusReplyDecoder reply) {
+        byte[] bytes = new byte[reply.problemsLength()];
+        reply.getProblems(bytes, 0, bytes.length);
+        return ProblemCodec.decode(bytes);
     }
 
     static List<SearchResult> searchBatch(DirectBuffer buffer, int offset, List<Position> positions) {

@@ -2,11 +2,13 @@ package io.grape.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ClusterHealth;
+import io.grape.shards.health.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,10 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 class ClusterStatusTest {
+    private int desiredReplicas;
+    private int featureVersion = FeatureVersion.LATEST;
+    private List<Problem> problems = List.of();
+
     @Test
     void healthyClusterReportsLeadersPointsAndLag() {
         ClusterStatus status = collect((node, group) -> replica(node, group, 2, true, ""));
@@ -68,7 +74,7 @@ class ClusterStatusTest {
         });
     }
 
-    private static NodeStatus replica(int node, int group, int leader, boolean votes, String corruption) {
+    private NodeStatus replica(int node, int group, int leader, boolean votes, String corruption) {
         long index = 10L + node;
         return new NodeStatus(
                 node,
@@ -87,17 +93,36 @@ class ClusterStatusTest {
                 "",
                 "",
                 corruption,
-                0,
+                desiredReplicas,
                 1,
-                1);
+                featureVersion,
+                problems);
     }
 
     @Test
     void groupThatLacksAnAssignedReplicaIsYellow() {
-        var leader = new NodeStatus(1, 1, 1, 1, 1, 1, 1, 1, 0, 0, 0, true, "force", "", "", "", 2, 1, 1);
-        var status =
-                new ClusterStatus(List.of(), List.of(new ClusterStatus.Group(1, List.of(1), List.of(leader), 1)), 1);
+        desiredReplicas = 4;
+        ClusterStatus status = collect((node, group) -> replica(node, group, 2, true, ""));
         assertThat(status.health()).isEqualTo(ClusterHealth.YELLOW);
-        assertThat(status.reasons()).containsExactly("group 1 has 1 of 2 replicas");
+        assertThat(status.reasons()).contains("group 1 has 3 of 4 replicas");
+    }
+
+    @Test
+    void problemsThatNodesObserveDecideTheHealth() {
+        problems = List.of(Problem.of(Problem.Kind.APPLY_STALLED, 2, 1, true, "frozen"));
+        ClusterStatus status = collect((node, group) -> replica(node, group, 2, true, ""));
+
+        assertThat(status.health()).isEqualTo(ClusterHealth.RED);
+        assertThat(status.reasons()).containsExactly("frozen");
+    }
+
+    @Test
+    void clientObservesTheProgressOfOlderNodes() {
+        featureVersion = FeatureVersion.RELEASE_0_3 - 1;
+        ClusterStatus status = collect((node, group) -> node == 2 ? null : replica(node, group, 3, true, ""));
+
+        assertThat(status.reasons())
+                .contains("the replica of group 1 on node 1 is behind and has stayed at index 11 for 2 s")
+                .noneMatch(reason -> reason.contains("node 3"));
     }
 }

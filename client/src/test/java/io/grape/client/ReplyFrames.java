@@ -114,7 +114,8 @@ public final class ReplyFrames {
                 .syncPolicy("force")
                 .dataDirectory("/data")
                 .version("0.1")
-                .corruption("");
+                .corruption("")
+                .putProblems(new byte[0], 0, 0);
         return toFrame(buffer, encoder.limit());
     }
 

@@ -55,8 +55,8 @@ class DeployValidationTest {
                 "--config.file=" + Files.writeString(directory.resolve("config.yaml"), "rule_files: [alerts.yaml]"),
                 "--storage.tsdb.path=" + directory.resolve("data"),
                 "--web.listen-address=" + address);
-        awaitServers(
-                () -> assertThat(run("curl", "-fsS", address + "/api/v1/rules")).contains("GrapeNodeDown"));
+        awaitServers(() ->
+                assertThat(run("curl", "-fsS", address + "/api/v1/rules")).contains("GrapeNodeDown", "GrapeHealthRed"));
     }
 
     @Test

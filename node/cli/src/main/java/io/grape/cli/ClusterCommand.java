@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterRecord;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
         })
 final class ClusterCommand implements Runnable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration GREEN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     @Spec
@@ -134,6 +136,12 @@ final class ClusterCommand implements Runnable {
         try (GrapeClient client = GrapeClient.connect(config)) {
             // A linearizable read completes only after a quorum has confirmed the leader.
             client.listCollections();
+            // The other groups elect their leaders separately. A lasting problem is left for the status to explain.
+            long deadlineNs = System.nanoTime() + GREEN_TIMEOUT.toNanos();
+            Await.until(
+                    "green health",
+                    START_TIMEOUT,
+                    () -> ClusterReport.of(client).exitCode() == ExitCode.OK || System.nanoTime() - deadlineNs > 0);
         } catch (GrapeException ex) {
             cluster.requireRunning();
             throw ex;
@@ -166,7 +174,7 @@ final class ClusterCommand implements Runnable {
                 .credentials(ClientOptions.credentials(null))
                 .build();
         try (GrapeClient client = GrapeClient.connect(config)) {
-            ClusterReport report = ClusterReport.of(client);
+            ClusterReport report = ClusterReport.afterElections(client);
             if (output.isJson()) {
                 OutputOptions.print(spec.commandLine().getOut(), report::write);
             } else {
@@ -174,7 +182,7 @@ final class ClusterCommand implements Runnable {
                         spec.commandLine().getOut(),
                         spec.commandLine().getColorScheme().ansi());
             }
-            return report.allNodesReachable() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+            return report.exitCode();
         }
     }
 

@@ -5,11 +5,13 @@ import io.grape.client.ClusterStatus.Group;
 import io.grape.client.ClusterStatus.Node;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
+import io.grape.shards.health.Problem;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Help.Ansi;
 import tools.jackson.core.JsonGenerator;
@@ -20,12 +22,25 @@ record ClusterReport(ClusterStatus cluster) {
     /** Short, so that an unreachable node is reported quickly. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final String GROUP_ROW_FORMAT = "%5s  %6s %6s %8s %10s %12s %8s %10s  %s%n";
     private static final String NODE_ROW_FORMAT = "%5s  %-9s %6s %10s %12s %8s  %-6s %-18s %8s  %s%n";
 
     /** Queries every node for the status of each group that it hosts. */
     static ClusterReport of(GrapeClient client) {
         return new ClusterReport(client.admin().withTimeout(STATUS_TIMEOUT).status());
+    }
+
+    /** Like {@link #of}, but gives an election in progress time to finish, so that it does not decide an exit code. */
+    static ClusterReport afterElections(GrapeClient client) {
+        long deadlineNs = System.nanoTime() + STATUS_TIMEOUT.toNanos();
+        ClusterReport report = of(client);
+        while (report.cluster.assessment().groupsWith(Problem.Kind.NO_LEADER) > 0
+                && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            report = of(client);
+        }
+        return report;
     }
 
     List<Group> groups() {
@@ -44,7 +59,16 @@ record ClusterReport(ClusterStatus cluster) {
     }
 
     String health() {
-        return cluster.health().name().toLowerCase(Locale.ROOT);
+        return cluster.health().label();
+    }
+
+    /** Returns success only if the cluster is green. */
+    int exitCode() {
+        return switch (cluster.health()) {
+            case GREEN -> ExitCode.OK;
+            case YELLOW -> allNodesReachable() ? ExitCode.CHECK_FAILED : ExitCode.UNAVAILABLE;
+            case RED -> ExitCode.UNAVAILABLE;
+        };
     }
 
     int leaderNodeId() {
@@ -60,7 +84,7 @@ record ClusterReport(ClusterStatus cluster) {
         return groups().stream().mapToLong(Group::maxLag).max().orElse(0);
     }
 
-    /** Prints a summary line, a table of groups and a table of nodes. */
+    /** Prints a summary line, the reasons for the health, a table of groups and a table of nodes. */
     void print(PrintWriter out, Ansi ansi) {
         long groupsWithLeader =
                 groups().stream().filter(group -> group.leaderNodeId() >= 0).count();
@@ -71,6 +95,7 @@ record ClusterReport(ClusterStatus cluster) {
                 + " shards, "
                 + String.format(Locale.ROOT, "%,d", cluster.points()) + " points, max lag " + maxLag()
                 + " entries, feature version " + cluster.featureVersion()));
+        cluster.reasons().forEach(reason -> out.println("  - " + reason));
         out.println();
         out.printf(
                 GROUP_ROW_FORMAT, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
@@ -114,8 +139,8 @@ record ClusterReport(ClusterStatus cluster) {
         out.flush();
     }
 
-    private static void print(PrintWriter out, Ansi ansi, Group group) {
-        String health = group.health().name().toLowerCase(Locale.ROOT);
+    private void print(PrintWriter out, Ansi ansi, Group group) {
+        String health = cluster.assessment().ofGroup(group.groupId()).label();
         String replicas = group.members().stream()
                 .map(member ->
                         member + (group.replicas().stream().anyMatch(status -> status.nodeId() == member) ? "" : "?"))
@@ -152,6 +177,9 @@ record ClusterReport(ClusterStatus cluster) {
     void write(JsonGenerator json) {
         json.writeStartObject();
         json.writeStringProperty("health", health());
+        json.writeArrayPropertyStart("reasons");
+        cluster.reasons().forEach(json::writeString);
+        json.writeEndArray();
         json.writeNumberProperty("leader", leaderNodeId());
         json.writeNumberProperty("shards", cluster.shards());
         json.writeNumberProperty("points", cluster.points());
@@ -176,9 +204,10 @@ record ClusterReport(ClusterStatus cluster) {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, Group group) {
+    private void write(JsonGenerator json, Group group) {
         json.writeStartObject();
         json.writeNumberProperty("group", group.groupId());
+
         json.writeNumberProperty("leader", group.leaderNodeId());
         json.writeNumberProperty("term", group.term());
         json.writeNumberProperty("shards", group.shards());
@@ -186,6 +215,8 @@ record ClusterReport(ClusterStatus cluster) {
         json.writeNumberProperty("commitIndex", group.commitIndex());
         json.writeNumberProperty("greatestLag", group.maxLag());
         json.writeNumberProperty("featureVersion", group.featureVersion());
+        json.writeStringProperty(
+                "health", cluster.assessment().ofGroup(group.groupId()).label());
         json.writeArrayPropertyStart("replicas");
         for (NodeStatus replica : group.replicas()) {
             json.writeStartObject();

@@ -8,15 +8,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code grape status}: prints cluster health and the state of each group and node. Exits with 69 if a node is
- * unreachable.
+ * {@code grape status}: prints cluster health and the state of each group and node. Succeeds only if the health is
+ * green.
  */
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
         description = {
             "Shows the health of the cluster, its groups and its nodes.",
-            "Health is green if all replicas can vote, yellow if every Raft group has a quorum, and red otherwise."
+            "Green means that writes are accepted and every replica is keeping up. Otherwise the reasons are listed.",
+            "Exits with 0 if green, with 69 if red or a node is unreachable, and otherwise with 1."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,7 +38,7 @@ final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (GrapeClient client = options.connect()) {
-            ClusterReport report = ClusterReport.of(client);
+            ClusterReport report = ClusterReport.afterElections(client);
             if (output.isJson()) {
                 OutputOptions.print(spec.commandLine().getOut(), report::write);
             } else {
@@ -45,7 +46,7 @@ final class StatusCommand implements Callable<Integer> {
                         spec.commandLine().getOut(),
                         spec.commandLine().getColorScheme().ansi());
             }
-            return report.allNodesReachable() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+            return report.exitCode();
         }
     }
 }

@@ -96,6 +96,6 @@ class RecoveryScenario {
             });
             assertThat(client.node(3).statusAsync(0).join().isParticipating()).isFalse();
         }
-        assertThat(nodes.page(3, "/readyz")).contains("unavailable", "has no vote in group 0");
+        assertThat(nodes.page(3, "/readyz")).contains("unavailable", "group 0 on node 3 has no vote");
     }
 }

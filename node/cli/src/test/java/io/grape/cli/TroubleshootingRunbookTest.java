@@ -72,10 +72,13 @@ class TroubleshootingRunbookTest {
 
     private void diagnoseDeadNodeAndCorruption(Shell shell) throws IOException {
         try (var down = new Runbook("troubleshooting.md", "## A node is down or a group has no leader");
+                var health = new Runbook("troubleshooting.md", "## Health is not green");
                 var corrupt = new Runbook("troubleshooting.md", "## Data is corrupt");
                 var blocked = new Runbook("troubleshooting.md", "### Repair is blocked")) {
             shell.kill(2);
             assertThat(runFailing(down, ExitCode.UNAVAILABLE)).contains("2 of 3 nodes up");
+            awaitPage(shell, "/cluster/health", "node 2 does not respond");
+            assertThat(health.runNext(this::localize)).contains("node 2");
             // Only what a checkpoint covers is verified.
             shell.await(
                     "a checkpoint",
@@ -89,7 +92,7 @@ class TroubleshootingRunbookTest {
             assertThat(runFailing(corrupt, ExitCode.CHECK_FAILED)).contains(file);
             // The first section includes the second.
             for (Runbook section : List.of(corrupt, blocked)) {
-                assertThat(section.runNext(this::localize)).contains("\"red\"", file);
+                assertThat(section.runNext(this::localize)).contains("is quarantined", file);
             }
         }
     }

@@ -1,6 +1,9 @@
 package io.grape.node;
 
 import io.grape.cluster.Proposer;
+import io.grape.cluster.health.DutyCycles;
+import io.grape.cluster.health.HealthMonitor;
+import io.grape.cluster.health.PipelineProbe;
 import io.grape.cluster.metadata.ClusterUidProposer;
 import io.grape.cluster.monitor.MonitorComponents;
 import io.grape.cluster.placement.PlacementPolicy;
@@ -122,6 +125,7 @@ final class NodeBuilder {
     private final GroupStatus status;
 
     private final WorkloadMonitor workload = new WorkloadMonitor();
+    private final DutyCycles admissionCycles = new DutyCycles();
     private final CheckpointResources checkpointResources;
     private @Nullable LocalReplicas localReplicas;
     private @Nullable Path driverDirectory;
@@ -201,19 +205,10 @@ final class NodeBuilder {
         addresses.announceTo(agents.monitoring().monitor().peers()::suspected);
         BooleanSupplier isWarm = groups.metadata().status().lastIndex() == 0 ? () -> true : stores.prepareForSearches();
         startBackgroundThreads(stores, storage, agents.monitoring(), node, threads);
-        for (Pipeline pipeline : node.pipelines()) {
-            pipeline.consensus().placement().setWarmCheck(isWarm);
-            GroupTable table = pipeline.table();
-            var notifier = new ApplyNotifier(table::publications, table::leaderPublications, ingress::reads, clock);
-            threads.add(
-                    pipeline,
-                    syncAgents.get(pipeline.id()),
-                    applyAgent(pipeline, replicas),
-                    notifier,
-                    maintenanceAgents(pipeline, replicas));
-        }
+        node.pipelines().forEach(pipeline -> pipeline.consensus().placement().setWarmCheck(isWarm));
+        HealthMonitor health = healthMonitor(groups, agents, addPipelines(node, syncAgents, ingress, threads), link);
         threads.startApply();
-        startQueryWorkers(node, threads);
+        startQueryWorkers(node, threads, health);
         Agent counters = telemetry.createCounters(journals.all(), registry, transport, clock);
         threads.startPipelines(
                 List.of(ingress, link, agents.health(), newUidProposer(node)),
@@ -225,12 +220,14 @@ final class NodeBuilder {
                                 journals::writtenPosition,
                                 node.queries().counters(),
                                 clock)));
+        threads.startHealth(health);
         resources.push(() -> transferLeadership(node.pipelines()));
         telemetry.onStarted(
                 node.pipelines(),
                 ingressMetrics(registry, agents.sessions(), ingress, transport),
                 new NodeShardView(
-                        groups, replicas.cluster(), agents.monitoring().monitor(), agents.health()),
+                        groups, replicas.cluster(), agents.monitoring().monitor(), health),
+                health::localProblems,
                 stores::isWarmingUp);
         return groups.metadata().status();
     }
@@ -258,6 +255,44 @@ final class NodeBuilder {
     private void syncForShutdown(JournalSet journals) {
         boolean isClean = isStarted && fatalHandler.failure() == null;
         journals.all().forEach(isClean ? Journal::seal : Journal::sync);
+    }
+
+    /** Assigns the pipelines to threads, and returns their probes. */
+    private List<PipelineProbe> addPipelines(
+            NodeAssembly node, List<JournalSyncAgent> syncAgents, InboundAgent ingress, NodeThreads threads) {
+        List<PipelineProbe> probes = new ArrayList<>();
+        for (Pipeline pipeline : node.pipelines()) {
+            GroupTable table = pipeline.table();
+            var notifier = new ApplyNotifier(table::publications, table::leaderPublications, ingress::reads, clock);
+            var probe = new PipelineProbe(
+                    replicas().map(pipeline.id(), LocalReplicas.Replica::raft),
+                    pipeline.consensus()::isStorageFull,
+                    clock);
+            threads.add(
+                    pipeline,
+                    syncAgents.get(pipeline.id()),
+                    applyAgent(pipeline, replicas()),
+                    notifier,
+                    probe,
+                    maintenanceAgents(pipeline, replicas()));
+            probes.add(probe);
+        }
+        return probes;
+    }
+
+    private HealthMonitor healthMonitor(
+            HostedGroups groups, NodeAssembly.Agents agents, List<PipelineProbe> probes, PeerLink link) {
+        var sources = new HealthMonitor.Sources(
+                groups,
+                probes,
+                admissionCycles,
+                agents.monitoring().monitor().peers()::suspected,
+                agents.health()::isUndecided,
+                telemetry.budget().disk(),
+                config.limits());
+        var monitor = new HealthMonitor(sources, link, clock);
+        agents.ingress().setProblemReportHandler(monitor::onReport);
+        return monitor;
     }
 
     private JournalSyncAgent newSyncAgent(Journal journal) {
@@ -290,7 +325,7 @@ final class NodeBuilder {
                 clusterId -> ClusterIdentity.of(clusterId).write(config.dataDirectory()));
     }
 
-    private void startQueryWorkers(NodeAssembly node, NodeThreads nodeThreads) {
+    private void startQueryWorkers(NodeAssembly node, NodeThreads nodeThreads, HealthMonitor health) {
         QueryPool pool = node.queries();
         ErrorHandler errors = failure -> LOG.error("Read failed: node={}", config.nodeId(), failure);
         for (int i = 0; i < config.queryWorkers(); i++) {
@@ -299,10 +334,12 @@ final class NodeBuilder {
             IdleMode mode = i == 0 ? config.aeron().idle() : IdleMode.BACKOFF;
             IdleStrategy idle = nodeThreads.query(mode, () -> pool.needsWorker(index));
             var setup = new QueryWorker.Setup(QueryWorker.name(i), false, () -> idle.idle(1), errors);
-            nodeThreads.start(node.newQueryWorker(setup), idle);
+            nodeThreads.start(node.newQueryWorker(setup, health::observations), idle);
         }
         var control = new QueryWorker.Setup("control", true, () -> {}, errors);
-        nodeThreads.start(node.newQueryWorker(control), nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker));
+        nodeThreads.start(
+                node.newQueryWorker(control, health::observations),
+                nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker));
     }
 
     private void startBackgroundThreads(
@@ -386,7 +423,7 @@ final class NodeBuilder {
                         + disk.describeShortage(journals.getLast().config().segmentBytes()),
                 new ForegroundLatency(telemetry.requests()),
                 threads::withRole,
-                threads.startExecutor("admission"));
+                threads.startExecutor("admission", admissionCycles));
     }
 
     private FileReplicaStorage replicaStorage(
@@ -398,8 +435,8 @@ final class NodeBuilder {
             public Replies replies(int groupId, LocalReplicas owner) {
                 int pipelineId = owner.journalOf(groupId).config().pipelineId();
                 var replies = new ReplyPublisher(registry, groupId, owner::tableEpoch, applyRecorders.get(pipelineId));
-replies.setDisk(telemetry.budget().disk());
-return replies;
+                replies.setDisk(telemetry.budget().disk());
+                return replies;
             }
 
             @Override
@@ -551,9 +588,10 @@ return replies;
         boolean isMetadataOnly = pipelineId == 0 && layout.dataPipelines() > 0;
         int segmentBytes =
                 (isMetadataOnly ? METADATA_SEGMENT_MIB : config.journal().segmentMib()) << 20;
-        // A segment can be created for as long as writes are accepted.
-long minFreeBytes = Math.max(0, ((long) config.journal().minFreeMib() << 20) - segmentBytes);
-return JournalConfig.defaults(directory, config.nodeId(), pipelineId)
+        // Like any write, a new segment may use half of the reserve; see DiskSpaceMonitor.fits.
+        long reservedBytes = (long) config.journal().minFreeMib() << 20;
+        long minFreeBytes = Math.max(reservedBytes / 2, reservedBytes - segmentBytes);
+        return JournalConfig.defaults(directory, config.nodeId(), pipelineId)
                 .withSizes(segmentBytes, MAX_BATCH_BYTES, MessageLimits.MAX_ENTRY_BYTES)
                 .withSyncPolicy(
                         config.syncPolicy(),

@@ -1,11 +1,12 @@
 package io.grape.node;
 
+import io.grape.cluster.health.HealthMonitor;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.ReplicaView;
 import io.grape.cluster.monitor.ClusterMonitor;
-import io.grape.cluster.monitor.ReplicaHealthMonitor;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
+import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.load.ShardLoad;
@@ -14,7 +15,6 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.planner.Plan;
 import io.grape.shards.rebalance.ShardRebalancePlan;
 import io.grape.shards.replicas.GroupPhase;
-import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroup;
@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Combines the shard table, migration state, peer health and load statistics for metrics and status pages.
  * Thread-safe.
  */
-record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor monitor, ReplicaHealthMonitor replicas)
+record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor monitor, HealthMonitor healthMonitor)
         implements ShardView {
     @Override
     public ShardTable table() {
@@ -47,49 +46,13 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     }
 
     @Override
-    public ShardHealth health(int shard) {
-        ShardTable table = table();
-        int groupId = table.groupOf(shard);
-        ShardHealth worst = groupHealth(table, groupId).worse(migrationHealth(shard));
-        return worst.worse(integrity(groupId));
-    }
-
-    /** A corrupt replica on another node only reduces redundancy, unless no intact one remains. */
-    private ShardHealth integrity(int groupId) {
-        HostedGroup group = groups.get(groupId);
-        if ((group != null && group.isQuarantined() && groups.isMember(groupId)) || replicas.isUndecided(groupId)) {
-            return ShardHealth.CORRUPT;
-        }
-        Set<Integer> quarantined = groups.quarantinedPeers(groupId);
-        if (quarantined.isEmpty()) {
-            return lacksVoters(cluster.replicas().group(groupId)) ? ShardHealth.DEGRADED : ShardHealth.OK;
-        }
-        return quarantined.containsAll(groups.members(groupId)) ? ShardHealth.UNAVAILABLE : ShardHealth.DEGRADED;
-    }
-
-    private static boolean lacksVoters(@Nullable GroupReplicas group) {
-        return group != null
-                && group.phase().isInTable()
-                && group.isReported()
-                && group.voters().size() < group.desiredVoters().size();
+    public Health health() {
+        return healthMonitor.health();
     }
 
     @Override
-    public List<String> peerProblems() {
-        List<String> problems = new ArrayList<>();
-        for (GroupReplicas group : cluster.replicas().groups()) {
-            if (lacksVoters(group)) {
-                problems.add("group " + group.groupId() + " has "
-                        + group.voters().size() + " of " + group.desiredVoters().size() + " replicas");
-            }
-            for (int nodeId : groups.quarantinedPeers(group.groupId())) {
-                problems.add("the replica of group " + group.groupId() + " on node " + nodeId + " is quarantined");
-            }
-            if (replicas.isUndecided(group.groupId())) {
-                problems.add("the replicas of group " + group.groupId() + " differ, and no majority agrees");
-            }
-        }
-        return problems;
+    public ShardHealth health(int shard, Health health) {
+        return health.ofShardsIn(table().groupOf(shard)).worse(migrationHealth(shard));
     }
 
     @Override
@@ -113,28 +76,6 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
                 .filter(group -> group.isReported() && !group.isConverged())
                 .count();
         return new PlacementSummary(phases, moving, view.drains().size());
-    }
-
-    private ShardHealth groupHealth(ShardTable table, int groupId) {
-        HostedGroup owner = groups.get(groupId);
-        boolean hasLeader = owner == null || owner.status().leaderNodeId() >= 0;
-        ShardHealth health = hasLeader ? ShardHealth.OK : ShardHealth.UNAVAILABLE;
-        if (owner != null && groups.isMember(groupId) && !owner.status().isParticipating()) {
-            health = health.worse(ShardHealth.DEGRADED);
-        }
-        if (monitor.peers().suspected().isEmpty()) {
-            return health;
-        }
-        for (ShardGroup group : table.groups()) {
-            if (group.groupId() == groupId && !monitor.hasQuorum(group)) {
-                return ShardHealth.UNAVAILABLE;
-            }
-            if (group.groupId() == groupId
-                    && group.members().stream().anyMatch(monitor.peers().suspected()::contains)) {
-                health = health.worse(ShardHealth.DEGRADED);
-            }
-        }
-        return health;
     }
 
     private ShardHealth migrationHealth(int shard) {
@@ -172,13 +113,6 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     @Override
     public List<ShardLoad> loads() {
         return List.of(monitor.loads().all());
-    }
-
-    @Override
-    public int underReplicated() {
-        return Math.max(monitor.degraded(), (int) cluster.replicas().groups().stream()
-                .filter(NodeShardView::lacksVoters)
-                .count());
     }
 
     @Override

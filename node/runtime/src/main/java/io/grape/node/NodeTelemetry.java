@@ -12,6 +12,7 @@ import io.grape.server.metrics.AeronCounters;
 import io.grape.server.metrics.CheckpointMetrics;
 import io.grape.server.metrics.GroupMetrics;
 import io.grape.server.metrics.GroupView;
+import io.grape.server.metrics.HealthMetrics;
 import io.grape.server.metrics.IngressMetrics;
 import io.grape.server.metrics.IntegrityMetrics;
 import io.grape.server.metrics.JournalMetrics;
@@ -27,6 +28,7 @@ import io.grape.server.metrics.StoreMetrics;
 import io.grape.server.session.SessionRegistry;
 import io.grape.server.status.NodeHealth;
 import io.grape.server.status.StatusPages;
+import io.grape.shards.health.Problem;
 import io.grape.shards.health.ShardView;
 import io.grape.store.Scrubber;
 import io.grape.store.checkpoint.CheckpointStep;
@@ -148,7 +150,12 @@ final class NodeTelemetry {
     }
 
     /** Registers the metrics of the fully built node and marks it as started. */
-    void onStarted(List<Pipeline> pipelines, IngressMetrics ingress, ShardView shards, BooleanSupplier isWarmingUp) {
+    void onStarted(
+            List<Pipeline> pipelines,
+            IngressMetrics ingress,
+            ShardView shards,
+            Supplier<List<Problem>> problems,
+            BooleanSupplier isWarmingUp) {
         List<JournalView> journals = pipelines.stream()
                 .map(pipeline -> new JournalView(
                         pipeline.id(),
@@ -162,6 +169,7 @@ final class NodeTelemetry {
         new CheckpointMetrics(groups).register(registrar);
         new StoreMetrics(this::groups, budget).register(registrar);
         new JournalMetrics(journals, syncPolicy).register(registrar);
+        new HealthMetrics(shards::health).register(registrar);
         new ShardMetrics(shards).register(registrar);
         ingress.register(registrar);
         this.shards = shards;
@@ -171,6 +179,7 @@ final class NodeTelemetry {
                 .distinct()
                 .toList());
         health.setWarmingUp(isWarmingUp);
+        health.setProblems(problems);
         health.markStarted(this::groups);
     }
 

@@ -1,5 +1,8 @@
 package io.grape.node;
 
+import io.grape.cluster.health.DutyCycles;
+import io.grape.cluster.health.HealthMonitor;
+import io.grape.cluster.health.PipelineProbe;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.assembly.Pipeline;
@@ -30,6 +33,7 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +70,7 @@ final class NodeThreads {
     private static final int GROUPS_PER_INTERVAL = 64;
     private static final long MONITOR_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long HEALTH_PARK_NS = TimeUnit.MILLISECONDS.toNanos(90);
     private static final long INDEX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int STOP_TIMEOUT_MS = 60_000;
@@ -148,13 +153,20 @@ final class NodeThreads {
      *
      * @param apply applies the pipeline's entries
      * @param notifier decides when to wake the apply thread
+     * @param probe observes the three threads
      * @param maintenance further agents for the pipeline's thread
      */
-    void add(Pipeline pipeline, JournalSyncAgent sync, Agent apply, ApplyNotifier notifier, List<Agent> maintenance) {
+    void add(
+            Pipeline pipeline,
+            JournalSyncAgent sync,
+            Agent apply,
+            ApplyNotifier notifier,
+            PipelineProbe probe,
+            List<Agent> maintenance) {
         int dedicated = pipelineThreads.size() - 1;
         PipelineThread thread =
                 pipelineThreads.get(dedicated == 0 || pipeline.id() == 0 ? 0 : 1 + (pipeline.id() - 1) % dedicated);
-        thread.agents.addAll(List.of(pipeline, notifier));
+        thread.agents.addAll(List.of(pipeline, notifier, probe));
         thread.agents.addAll(maintenance);
         thread.agents.addAll(pipeline.placement());
         thread.consensus.add(pipeline.consensus());
@@ -162,14 +174,15 @@ final class NodeThreads {
         if (thread.idle != ingress) {
             ingress.addWakeTarget(thread.idle, pipeline::hasInput);
         }
-        thread.applyAgents.add(apply);
+        thread.applyAgents.addAll(List.of(apply, probe.applyAgent()));
         // With many groups, non-urgent work is scheduled only every few seconds anyway.
         thread.applyIdle.enableDeepIdle(scaledParkNs(pipeline.table().count(), PARK_NS));
         thread.idle.addWakeTarget(thread.applyIdle, notifier::consumeWakeup);
-        startSync(pipeline, sync, thread.idle);
+        startSync(pipeline, sync, probe, thread.idle);
     }
 
-    private void startSync(Pipeline pipeline, JournalSyncAgent sync, WakeableIdleStrategy pipelineIdle) {
+    private void startSync(
+            Pipeline pipeline, JournalSyncAgent sync, PipelineProbe probe, WakeableIdleStrategy pipelineIdle) {
         SyncPolicy policy = config.syncPolicy();
         // A short timeout makes every park more expensive, so only threads with timed work use one.
         var idle = new WakeableIdleStrategy(
@@ -179,7 +192,8 @@ final class NodeThreads {
             idle.addWakeTarget(pipelineIdle);
             pipelineIdle.addWakeTarget(idle, () -> pipeline.journal().writtenPosition() > sync.durablePosition());
         }
-        start(sync, idle, pipelineThreads.size() == 1 ? "sync" : "sync-" + pipeline.id());
+        String name = pipelineThreads.size() == 1 ? "sync" : "sync-" + pipeline.id();
+        start(composite(name, List.of(sync, probe.syncAgent())), idle);
     }
 
     /** Starts the apply threads. Call after all pipelines have been added. */
@@ -209,12 +223,14 @@ final class NodeThreads {
         start(composite(pipelineThreads.size() == 1 ? "pipeline" : "ingress", first.agents), ingress);
     }
 
-    /** Runs an agent on a new thread, which is named after its role. */
-    void start(Agent agent, IdleStrategy idle) {
-        start(agent, idle, agent.roleName());
+    /** Starts the health thread. */
+    void startHealth(HealthMonitor health) {
+        start(health, new SleepingIdleStrategy(HEALTH_PARK_NS));
     }
 
-    private void start(Agent agent, IdleStrategy idle, String name) {
+    /** Runs an agent on a new thread, which is named after its role. */
+    void start(Agent agent, IdleStrategy idle) {
+        String name = agent.roleName();
         AgentRunner runner = new AgentRunner(idle, fatalHandler, null, agent);
         AgentRunner.startOnThread(runner, work -> {
             Thread thread = newThread(name, work);
@@ -226,7 +242,7 @@ final class NodeThreads {
     }
 
     /** Starts a thread that runs tasks for the ingress thread, in order. The caller bounds their number. */
-    Executor startExecutor(String name) {
+    Executor startExecutor(String name, DutyCycles cycles) {
         Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
         Agent agent = new Agent() {
             @Override
@@ -244,7 +260,7 @@ final class NodeThreads {
                 return name;
             }
         };
-        start(agent, query(IdleMode.BACKOFF, () -> !tasks.isEmpty()));
+        start(composite(name, List.of(agent, cycles)), query(IdleMode.BACKOFF, () -> !tasks.isEmpty()));
         return tasks::add;
     }
 

@@ -31,6 +31,7 @@ import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.platform.testing.Wait;
+import io.grape.shards.health.ClusterHealth;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -132,6 +133,7 @@ class DamagedPointSystemTest {
             assertContained(client.on(value.name()), value);
         }
 
+        Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
         client.dropCollection("other");
         client.on("PAYLOAD").upsert(point(DAMAGED));
         client.upsert(client.collection("DENSE"), new PointBatch(2).add(DAMAGED, new float[2]));

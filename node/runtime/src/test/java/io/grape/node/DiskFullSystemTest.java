@@ -11,9 +11,12 @@ import io.grape.client.PointBatch;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
+import io.grape.shards.health.ClusterHealth;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,13 +85,40 @@ class DiskFullSystemTest {
             assertThat(client.delete(points, 0).changed()).isOne();
 
             CollectionInfo next = client.createCollection("next", DIMENSION, Metric.DOT);
-            // The first files of a collection are small enough for what is left.
+            // A restart may have freed some space.
             assertThat(LongStream.range(0, written).allMatch(id -> tryUpsert(client, next, id)))
                     .isFalse();
 
             client.dropCollection("points");
 
             Wait.until("the dropped collection's space to be reclaimed", () -> tryUpsert(client, next, 0));
+        }
+    }
+
+    @Test
+    void writesAndHealthChangeAtTheConfiguredThreshold() throws IOException {
+        // The default limit on writes in flight exceeds the free space.
+        var settings = Map.of("GRAPE_THREADING", "shared", "GRAPE_JOURNAL_MIN_FREE_MIB", "48");
+        try (EmbeddedGrape grape = EmbeddedGrape.start(NodeConfigFile.single(disk.data(), config.port(), settings))) {
+            GrapeClient client = grape.client();
+            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.DOT);
+            Update setPayload = Update.setPayload(Selector.ids(1), Map.of("a", 1));
+            assertThat(tryUpsert(client, points, 1)).isTrue();
+
+            Wait.until("the journal's spare segment", () -> directory.toFile().getUsableSpace() >> 20 < 200 - 2 * 64);
+            disk.leaveFree(46);
+            Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
+            assertThat(client.admin().status().reasons())
+                    .anyMatch(reason -> reason.contains("journal.min-free-mib is 48"));
+            assertThat(tryUpsert(client, points, 2)).isFalse();
+            assertThat(catchThrowableOfType(
+                            GrapeException.class, () -> client.on(points).update(setPayload)))
+                    .hasMessageContaining("journal.min-free-mib is 48");
+
+            disk.leaveFree(50);
+            Wait.until("green", () -> client.admin().status().health() == ClusterHealth.GREEN);
+            assertThat(tryUpsert(client, points, 2)).isTrue();
+            client.on(points).update(setPayload);
         }
     }
 

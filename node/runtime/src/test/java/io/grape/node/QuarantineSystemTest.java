@@ -83,7 +83,7 @@ class QuarantineSystemTest {
 
             assertThat(status(client, damaged).corruption()).contains(file);
             assertThat(status(client, damaged).isLeader()).isFalse();
-            assertThat(page(nodes, damaged, "/cluster/health")).contains("\"red\"", file);
+            assertThat(page(nodes, damaged, "/cluster/health")).contains(file).doesNotContain("\"green\"");
             assertThat(page(nodes, damaged, "/readyz")).contains("unavailable");
             Wait.until(
                     "the report",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,18 @@ public record SmallDisk(Path root) implements AutoCloseable {
                     == 0;
         } catch (IOException ex) {
             return false;
+        }
+    }
+
+    /** Resizes the filler so that the given space is free. */
+    void leaveFree(int mib) throws IOException {
+        try (var filler = new RandomAccessFile(root.resolve("filler").toFile(), "rw")) {
+            long length = filler.length() + root.toFile().getUsableSpace() - ((long) mib << 20);
+            filler.seek(filler.length());
+            while (filler.length() < length) {
+                filler.write(new byte[1 << 16]);
+            }
+            filler.setLength(length);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeTiming;
 import io.grape.node.config.OperationSettings;
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
@@ -100,6 +101,10 @@ final class TestNodes implements AutoCloseable {
     }
 
     void start(int nodeId, NodeLimits limits) {
+        start(nodeId, limits, NodeEnvironment.DEFAULT);
+    }
+
+    void start(int nodeId, NodeLimits limits, NodeEnvironment environment) {
         NodeConfig config = new NodeConfig(
                 nodeId,
                 members,
@@ -113,7 +118,7 @@ final class TestNodes implements AutoCloseable {
                 groups,
                 index,
                 operation);
-        running.put(nodeId, GrapeNode.launch(config));
+        running.put(nodeId, GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment));
     }
 
     void stop(int nodeId) {

@@ -291,6 +291,12 @@ public final class RaftGroup {
                 && !isRecentlyActive(nodeId, state.config.timing().electionTimeoutNs(), nowNs);
     }
 
+    /** Returns the highest index that a peer has acknowledged to this leader, or 0 if unknown. */
+    public long matchIndex(int nodeId) {
+        Progress peer = state.role == Role.LEADER ? state.peers.find(nodeId) : null;
+        return peer == null ? 0 : peer.match();
+    }
+
     /** Returns whether this replica is the leader and a leadership transfer is in progress. */
     @HotPath
     public boolean isTransferring() {

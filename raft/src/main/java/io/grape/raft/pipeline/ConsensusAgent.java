@@ -200,6 +200,11 @@ public final class ConsensusAgent implements Agent {
         return sleepNs;
     }
 
+    /** Returns whether proposals are rejected because the journal has no space. Pipeline thread only. */
+    public boolean isStorageFull() {
+        return writer.isStorageFull();
+    }
+
     /** Returns the pipeline's counters. */
     public PipelineCounters counters() {
         return counters;

@@ -1,21 +1,23 @@
 package io.grape.shards.health;
 
-/** Overall cluster status, determined by the least healthy shard. */
+import java.util.Locale;
+
+/** The status that {@link Health} derives, from best to worst. */
 public enum ClusterHealth {
-    /** All shards are fully replicated. Migrations may be in progress. */
+    /** Writes are accepted and every replica is keeping up. Migrations may be in progress. */
     GREEN,
-    /** All shards are available, but at least one is under-replicated. */
+    /** A replica is missing, behind or unable to lead, but its group works without it. */
     YELLOW,
-    /** At least one shard is unavailable or corrupt. */
+    /** Some requests fail. */
     RED;
 
-    /** Aggregates shard statuses. Returns {@code GREEN} if there are no shards. */
-    public static ClusterHealth of(Iterable<ShardHealth> shards) {
-        ClusterHealth worst = GREEN;
-        for (ShardHealth shard : shards) {
-            ClusterHealth health = shard.toClusterHealth();
-            worst = health.compareTo(worst) > 0 ? health : worst;
-        }
-        return worst;
+    /** Returns the worse of this status and {@code other}. */
+    public ClusterHealth worse(ClusterHealth other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    /** Returns the name in lower case, as users see it. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -10,7 +10,7 @@ import io.grape.platform.HotPath;
  *
  * <p>Not thread-safe. The owning thread must advance it frequently.
  */
-final class PauseAwareClock {
+public final class PauseAwareClock {
     private final long maxStepNs;
     private long lastNs;
     private long runningNs;
@@ -21,14 +21,14 @@ final class PauseAwareClock {
      * @param startNs current monotonic time
      * @param maxStepNs maximum advance per reading
      */
-    PauseAwareClock(long startNs, long maxStepNs) {
+    public PauseAwareClock(long startNs, long maxStepNs) {
         this.lastNs = startNs;
         this.maxStepNs = maxStepNs;
     }
 
     /** Advances the clock and returns the accumulated running time in nanoseconds. */
     @HotPath
-    long advance(long nowNs) {
+    public long advance(long nowNs) {
         long elapsedNs = nowNs - lastNs;
         lastNs = nowNs;
         runningNs += Math.max(0, Math.min(elapsedNs, maxStepNs));

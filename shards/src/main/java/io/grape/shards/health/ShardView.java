@@ -20,12 +20,14 @@ public interface ShardView {
         return table().leaderOf(groupId);
     }
 
-    /** Returns the health of a shard. */
-    ShardHealth health(int shard);
+    /** Returns the cluster's health as this node knows it. Visits every group, so call it once per page. */
+    default Health health() {
+        return Health.GREEN;
+    }
 
-    /** Describes corruption that affects the cluster's health but not this node's readiness. */
-    default List<String> peerProblems() {
-        return List.of();
+    /** Returns the status of a shard, given the cluster's {@link #health()}. */
+    default ShardHealth health(int shard, Health cluster) {
+        return cluster.ofShardsIn(table().groupOf(shard));
     }
 
     /** Returns this node's role in a group. */
@@ -67,11 +69,6 @@ public interface ShardView {
     /** Returns the busiest shards in descending order of CPU time, based on local measurements and peer reports. */
     default List<ShardLoad> busiest(int limit) {
         return List.of();
-    }
-
-    /** Returns the number of groups known to have an unreachable replica. */
-    default int underReplicated() {
-        return 0;
     }
 
     /** Returns the groups' relative deviation from their target shares. */

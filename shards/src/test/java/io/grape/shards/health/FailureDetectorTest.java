@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -101,16 +100,9 @@ class FailureDetectorTest {
     }
 
     @Test
-    void clusterHealthReflectsWorstShard() {
+    void worseShardHealthPrevails() {
         assertThat(ShardHealth.OK.worse(ShardHealth.SEALED)).isSameAs(ShardHealth.SEALED);
         assertThat(ShardHealth.CORRUPT.worse(ShardHealth.OK)).isSameAs(ShardHealth.CORRUPT);
-        assertThat(ClusterHealth.of(List.of())).isSameAs(ClusterHealth.GREEN);
-        assertThat(ClusterHealth.of(List.of(ShardHealth.OK, ShardHealth.MIGRATING)))
-                .isSameAs(ClusterHealth.GREEN);
-        assertThat(ClusterHealth.of(List.of(ShardHealth.DEGRADED, ShardHealth.OK)))
-                .isSameAs(ClusterHealth.YELLOW);
-        assertThat(ClusterHealth.of(List.of(ShardHealth.UNAVAILABLE, ShardHealth.DEGRADED)))
-                .isSameAs(ClusterHealth.RED);
     }
 
     private long timeToSuspicionMs() {

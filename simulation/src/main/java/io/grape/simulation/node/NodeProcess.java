@@ -107,7 +107,7 @@ final class NodeProcess {
         placementAgents = new CompositeAgent(pipeline.placement());
         for (boolean isControl : List.of(false, true)) {
             queryWorkers.add(node.newQueryWorker(
-                    new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked)));
+                    new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked), List::of));
         }
     }
 

@@ -152,7 +152,8 @@ public final class ClusterMonitor {
      */
     static boolean isFullyApplied(List<NodeStatus> replicas) {
         long applied = replicas.getFirst().appliedIndex();
-        return replicas.stream().allMatch(replica -> replica.appliedIndex() == applied)
+        return replicas.stream()
+                        .allMatch(replica -> replica.appliedIndex() == applied && replica.commitIndex() <= applied)
                 && replicas.stream()
                         .anyMatch(replica -> replica.isLeader()
                                 && replica.commitIndex() == replica.lastIndex()

@@ -1,6 +1,5 @@
 package io.grape.cluster.migration;
 
-import io.grape.store.state.CollectionStore;
 import io.grape.cluster.PeriodicTask;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
@@ -22,6 +21,7 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Collection;
+import io.grape.store.state.CollectionStore;
 import io.grape.store.state.StateMachine;
 import java.util.HashMap;
 import java.util.List;
@@ -420,8 +420,10 @@ public final class MigrationDriver implements PeriodicTask {
         for (Collection collection : destination.catalog().all()) {
             long points = shards.incomingRows(collection.id()) + Math.min(shardRows, MAX_UNAPPLIED_ROWS);
             CollectionStore store = collection.store();
-long bytes = shards.incomingBytes();
-if (points > 0 && (store.checkCapacity(points, bytes) != ErrorCode.OK || !store.disk().fits(store.growthBytes(points, bytes)))) {
+            long bytes = shards.incomingBytes();
+            if (points > 0
+                    && (store.checkCapacity(points, bytes) != ErrorCode.OK
+                            || !store.disk().fits(store.growthBytes(points, bytes)))) {
                 return false;
             }
         }

@@ -97,23 +97,11 @@ public record ClusterMonitor(
                 .count();
     }
 
-    /** Returns the number of groups with an unreachable member, including the metadata group. */
-    public int degraded() {
-        return (int) degradedGroups().count();
-    }
-
     private Stream<ShardGroup> degradedGroups() {
         Set<Integer> unreachable = peers.suspected();
         return unreachable.isEmpty()
                 ? Stream.empty()
                 : router.table().groups().stream()
                         .filter(group -> group.members().stream().anyMatch(unreachable::contains));
-    }
-
-    /** Returns whether a majority of the group's members appear reachable from this node. */
-    public boolean hasQuorum(ShardGroup group) {
-        long unreachable =
-                group.members().stream().filter(peers.suspected()::contains).count();
-        return unreachable * 2 < group.members().size() || group.members().isEmpty();
     }
 }

@@ -74,6 +74,5 @@ class ClusterMonitorTest {
         assertThat(monitor.underReplicated())
                 .as("groups that block rebalancing")
                 .isZero();
-        assertThat(monitor.degraded()).as("groups reported by the metric").isEqualTo(1);
     }
 }

@@ -8,13 +8,9 @@ import io.grape.client.ShardAdmin;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.ApiException;
-import io.grape.shards.health.ClusterHealth;
-import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,29 +49,19 @@ public final class AdminService {
     /** Queries every node. One that does not respond within 1.5 seconds is reported as unreachable. */
     public ClusterState cluster() {
         ClusterStatus status = membership.withTimeout(STATUS_TIMEOUT).status();
-        ClusterHealth health = status.health();
-        List<String> reasons = new ArrayList<>(status.reasons());
-        // Replicas that differ without a majority are not quarantined, so each of them reports itself as intact.
-        if (health == ClusterHealth.GREEN && hasCorruptShard()) {
-            health = ClusterHealth.RED;
-            reasons.addAll(localShards.peerProblems());
-        }
         return new ClusterState(
                 localNodeId,
-                health,
-                reasons,
+                status.health(),
+                status.reasons(),
                 status.leaderNodeId(),
                 status.shards(),
                 status.points(),
                 status.nodes().stream()
                         .map(node -> ClusterState.Member.of(status, node))
                         .toList(),
-                status.groups().stream().map(ClusterState.Group::of).toList());
-    }
-
-    private boolean hasCorruptShard() {
-        return IntStream.range(0, localShards.table().shardCount())
-                .anyMatch(shard -> localShards.health(shard) == ShardHealth.CORRUPT);
+                status.groups().stream()
+                        .map(group -> ClusterState.Group.of(status, group))
+                        .toList());
     }
 
     /** Returns the members of {@link #cluster}. */

@@ -54,7 +54,7 @@ public record ClusterState(
      * A Raft group.
      *
      * @param groupId group id; 0 is the metadata group
-     * @param health green if fully replicated, yellow with only a quorum, otherwise red
+     * @param health the group's health
      * @param leaderNodeId the leader, or -1
      * @param term highest reported term
      * @param commitIndex highest reported commit index
@@ -71,10 +71,10 @@ public record ClusterState(
             int shards,
             long points,
             List<Replica> replicas) {
-        static Group of(ClusterStatus.Group group) {
+        static Group of(ClusterStatus cluster, ClusterStatus.Group group) {
             return new Group(
                     group.groupId(),
-                    group.health(),
+                    cluster.assessment().ofGroup(group.groupId()),
                     group.leaderNodeId(),
                     group.term(),
                     group.commitIndex(),

@@ -2,6 +2,7 @@ package io.grape.gateway.admin;
 
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
+import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.load.ShardLoad;
@@ -54,6 +55,7 @@ public record ShardMap(long epoch, List<ShardGroup> groups, List<Shard> shards, 
     static ShardMap of(ShardView view) {
         ShardTable table = view.table();
         List<ShardLoad> loads = view.loads();
+        Health health = view.health();
         List<Shard> shards = IntStream.range(0, table.shardCount())
                 .mapToObj(shard -> {
                     ShardLoad load = loads.get(shard);
@@ -61,7 +63,7 @@ public record ShardMap(long epoch, List<ShardGroup> groups, List<Shard> shards, 
                     return new Shard(
                             shard,
                             table.groupOf(shard),
-                            view.health(shard),
+                            view.health(shard, health),
                             load.rows(),
                             load.storedBytes(),
                             rates.reads(),

@@ -54,7 +54,7 @@ public final class ClientPool implements AutoCloseable {
         public synchronized Operations operations() {
             if (operations == null || operations.client().isClosed()) {
                 disconnect();
-                operations = new Operations(connect(key));
+                operations = new Operations(connect(key), host);
             }
             return operations;
         }

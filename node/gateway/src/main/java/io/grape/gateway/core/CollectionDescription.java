@@ -6,6 +6,9 @@ import io.grape.client.GrapeClient;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.shards.health.ClusterHealth;
+import io.grape.shards.health.ShardView;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -23,11 +26,16 @@ final class CollectionDescription {
 
     private CollectionDescription() {}
 
-    static ObjectNode of(CollectionClient collection, GrapeClient client) {
+    static ObjectNode of(CollectionClient collection, GrapeClient client, @Nullable ShardView shards) {
         CollectionInfo info = collection.describe();
         long vectors = info.points() * info.schema().columns().size();
+        ClusterHealth health =
+                shards == null ? ClusterHealth.RED : shards.health().ofCollection(info.id());
+        // Qdrant's clients wait for green to learn that indexing has finished.
+        boolean isIndexing = info.unindexedVectors() + info.unindexedPayloads() > 0;
+        ClusterHealth status = isIndexing ? health.worse(ClusterHealth.YELLOW) : health;
         ObjectNode tree = Trees.object()
-                .put("status", info.unindexedVectors() + info.unindexedPayloads() == 0 ? "green" : "yellow")
+                .put("status", status.label())
                 .put("optimizer_status", "ok")
                 .put("points_count", info.points())
                 .put("indexed_vectors_count", Math.max(0, vectors - info.unindexedVectors()))

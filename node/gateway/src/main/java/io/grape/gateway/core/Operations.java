@@ -21,8 +21,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** The operations whose meaning in Qdrant's API differs from one call of the client. Blocking and thread-safe. */
 public final class Operations {
     private final GrapeClient client;
+    private final Host host;
 
-    Operations(GrapeClient client) {
+    Operations(GrapeClient client, Host host) {
+        this.host = host;
         this.client = client;
     }
 
@@ -64,7 +66,7 @@ public final class Operations {
 
     /** Returns Qdrant's {@code CollectionInfo} in its REST form, with every member that typed clients require. */
     public ObjectNode describe(String name) {
-        return CollectionDescription.of(collection(name, null), client);
+        return CollectionDescription.of(collection(name, null), client, host.shards());
     }
 
     /** Commits a schema change, and returns its operation id: the new version of the schema. */

@@ -36,6 +36,7 @@ import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
+import io.grape.shards.health.Problem;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryContext;
@@ -214,10 +215,10 @@ public final class NodeAssembly {
         return new Agents(sessions, ingress, health, queryAgents, monitoring);
     }
 
-    /** Creates a worker that executes the reads in {@link #queries}. */
-    public QueryWorker newQueryWorker(QueryWorker.Setup setup) {
+    /** Creates a worker that executes the reads in {@link #queries}, and adds the supplied problems to status replies. */
+    public QueryWorker newQueryWorker(QueryWorker.Setup setup, Supplier<List<Problem>> problems) {
         var context = new QueryContext(settings.identity(), groups, settings.limits(), MessageLimits.MAX_REPLY_BYTES);
-        return new QueryWorker(queries, setup, context, newReplies());
+        return new QueryWorker(queries, setup, context.withProblems(problems), newReplies());
     }
 
     private ReplyPublisher newReplies() {

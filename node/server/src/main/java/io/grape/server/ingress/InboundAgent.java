@@ -5,6 +5,7 @@ import io.grape.cluster.monitor.ClusterLoads;
 import io.grape.cluster.monitor.PeerHealthMonitor;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.HealthReportDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationReportDecoder;
@@ -54,6 +55,7 @@ public final class InboundAgent implements Agent {
     private final MessageHandler onRaft = this::onRaft;
     private final MessageHandler onIngress = this::onIngress;
 
+    private ObjIntConsumer<DirectBuffer> problemReports = (frame, offset) -> {};
     private ObjIntConsumer<DirectBuffer> healthReports = (frame, offset) -> {};
     private long nowNs;
     private volatile long malformedFrames;
@@ -133,6 +135,10 @@ public final class InboundAgent implements Agent {
                 healthReports.accept(message, offset);
                 yield true;
             }
+            case HealthReportDecoder.TEMPLATE_ID -> {
+                problemReports.accept(message, offset);
+                yield true;
+            }
             case ShardLoadsDecoder.TEMPLATE_ID -> {
                 loads.onReport(message, offset, nowNs);
                 yield true;
@@ -177,6 +183,11 @@ public final class InboundAgent implements Agent {
     /** Sets the receiver of {@code ReplicaHealth} frames and their offsets. Call before the agent starts. */
     public void setHealthReportHandler(ObjIntConsumer<DirectBuffer> handler) {
         healthReports = handler;
+    }
+
+    /** Sets the receiver of {@code HealthReport} frames and their offsets. Call before the agent starts. */
+    public void setProblemReportHandler(ObjIntConsumer<DirectBuffer> handler) {
+        problemReports = handler;
     }
 
     /** Returns the number of frames rejected before decoding. Thread-safe. */

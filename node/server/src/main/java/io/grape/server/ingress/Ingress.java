@@ -109,9 +109,14 @@ public record Ingress(
         var features = new FeatureActivator(group, groups.metadata().state(), proposals);
         boolean isChecked = group.groupId() != HostedGroups.METADATA && checkIntervalNs > 0;
         return nowNs -> {
-group.state().pendingWrites().settle(group.appliedIndex().getAsLong(), group.status().lastIndex(), nowNs);
-return time.doWork(nowNs) + limits.doWork(nowNs) + features.doWork(nowNs) + (isChecked ? check.doWork(nowNs) : 0);
-};
+            group.state()
+                    .pendingWrites()
+                    .settle(group.appliedIndex().getAsLong(), group.status().lastIndex(), nowNs);
+            return time.doWork(nowNs)
+                    + limits.doWork(nowNs)
+                    + features.doWork(nowNs)
+                    + (isChecked ? check.doWork(nowNs) : 0);
+        };
     }
 
     private PeriodicTask newReplicatedClock(HostedGroup group, Proposer proposals, long originNs) {

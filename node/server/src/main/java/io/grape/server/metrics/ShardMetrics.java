@@ -1,6 +1,7 @@
 package io.grape.server.metrics;
 
 import io.grape.shards.ShardTable;
+import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.health.ShardView.Migration;
@@ -34,8 +35,9 @@ public final class ShardMetrics {
         registrar.labelledGauge("grape_shards", "Shards by health state.", "state", sink -> {
             Map<ShardHealth, Integer> counts = new EnumMap<>(ShardHealth.class);
             ShardTable table = shards.table();
+            Health cluster = shards.health();
             for (int shard = 0; shard < table.shardCount(); shard++) {
-                counts.merge(shards.health(shard), 1, Integer::sum);
+                counts.merge(shards.health(shard, cluster), 1, Integer::sum);
             }
             for (ShardHealth health : ShardHealth.values()) {
                 sink.put(health.name().toLowerCase(Locale.ROOT), (double) counts.getOrDefault(health, 0));
@@ -122,10 +124,7 @@ public final class ShardMetrics {
     private void registerBalance(MetricRegistrar registrar) {
         CachedValue<ShardView.Deviation> deviation =
                 new CachedValue<>(shards::deviation, DEVIATION_MAX_AGE_NS, SystemNanoClock.INSTANCE);
-        registrar.longGauge(
-                "grape_under_replicated_groups",
-                "Groups with an unreachable member, among the peers that this node monitors.",
-                shards::underReplicated);
+
         registrar.labelledGauge(
                 "grape_distribution_deviation",
                 "Relative deviation of groups from their target share of shards (count), and of the"

@@ -1,7 +1,5 @@
 package io.grape.server.session;
 
-import org.jspecify.annotations.Nullable;
-import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Principal;
@@ -15,6 +13,7 @@ import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.ReplyRecorder;
 import io.grape.store.state.DamagedPoints;
+import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.UpdateCounts;
 import io.grape.transport.SendOutcome;
@@ -23,6 +22,7 @@ import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes replies and sends them to client sessions. Not thread-safe; each responding thread has its own instance.
@@ -47,7 +47,7 @@ public final class ReplyPublisher implements ResponseSender {
     private final WriteReplyEncoder writeReply = new WriteReplyEncoder();
     private final ErrorReplyEncoder errorReply = new ErrorReplyEncoder();
     private final ReplyRecorder recorder;
-private @Nullable DiskSpaceMonitor disk;
+    private @Nullable DiskSpaceMonitor disk;
 
     /** Creates a publisher without a shard table epoch, for threads that never send {@code NOT_OWNER}. */
     public ReplyPublisher(SessionRegistry sessions, int groupId) {
@@ -75,11 +75,13 @@ private @Nullable DiskSpaceMonitor disk;
         this.recorder = recorder;
     }
 
-/**
+    /**
      * Adds the free space and the threshold to the {@code STORAGE_FULL} errors of committed writes. Their recorded
      * message is replicated state, so it cannot contain values that differ between nodes.
      */
-public void setDisk(DiskSpaceMonitor monitor) { disk = monitor; }
+    public void setDisk(DiskSpaceMonitor monitor) {
+        disk = monitor;
+    }
 
     @Override
     @HotPath
@@ -125,7 +127,7 @@ public void setDisk(DiskSpaceMonitor monitor) { disk = monitor; }
     @Override
     public void rejected(long sessionId, long correlationId, GrapeException reason) {
         String space = disk != null && reason.code() == ErrorCode.STORAGE_FULL ? "; " + disk.describe() : "";
-rejected(sessionId, correlationId, reason.code(), -1, reason.getMessage() + space);
+        rejected(sessionId, correlationId, reason.code(), -1, reason.getMessage() + space);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.grape.server.status;
 
 import io.grape.server.metrics.GroupView;
+import io.grape.shards.health.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Live: no thread has failed.
  *   <li>Started: the journal has been recovered and the threads are running.
  *   <li>Ready: live, started, warmed up and not stopping, the node holds the data assigned to it,
- *       and every local replica is intact, participates in its group,
- *       has replayed its log, and has a leader and an apply lag of at most {@link #MAX_LAG_ENTRIES}.
+ *       and every local replica is free of problems that affect readiness,
+ *       has replayed its log, and has an apply lag of at most {@link #MAX_LAG_ENTRIES}.
  * </ul>
  */
 public final class NodeHealth {
@@ -25,12 +26,14 @@ public final class NodeHealth {
     public static final long MAX_LAG_ENTRIES = 10_000;
 
     private static final int MAX_LISTED_GROUPS = 5;
+    private static final int MAX_LISTED_PROBLEMS = 15;
 
     private final Supplier<@Nullable Throwable> failure;
     private volatile @Nullable Supplier<List<GroupView>> groups;
     private volatile Map<Integer, Long> lastIndexesAtStart = Map.of();
     private volatile Supplier<List<Integer>> awaitedGroups = List::of;
     private volatile BooleanSupplier isWarmingUp = () -> false;
+    private volatile Supplier<List<Problem>> problems = List::of;
     private volatile boolean stopping;
 
     /** @param failure supplies the exception that terminated a node thread, or null */
@@ -53,6 +56,11 @@ public final class NodeHealth {
     /** Sets the check of whether the search code is still being compiled. */
     public void setWarmingUp(BooleanSupplier check) {
         isWarmingUp = check;
+    }
+
+    /** Sets the source of the health problems that this node has found. */
+    public void setProblems(Supplier<List<Problem>> source) {
+        problems = source;
     }
 
     /** Marks the node as not ready because it is shutting down. */
@@ -89,21 +97,12 @@ public final class NodeHealth {
             reasons.add("the node is stopping");
         }
         List<GroupView> localGroups = groups();
-        localGroups.stream()
-                .filter(group -> group.state().quarantine().isActive())
-                .limit(MAX_LISTED_GROUPS)
-                .forEach(group -> reasons.add("the local replica of group " + group.groupId() + " is quarantined: "
-                        + group.state().quarantine().reason()));
-        addGroupReasons(
-                reasons,
-                "no known leader for group ",
-                localGroups.stream().filter(group -> !group.hasLeader()).toList());
-        addGroupReasons(
-                reasons,
-                "the local storage is new, rolled back or under repair and has no vote in group ",
-                localGroups.stream()
-                        .filter(group -> !group.status().isParticipating())
-                        .toList());
+        problems.get().stream()
+                .filter(problem -> problem.kind().has(Problem.Effect.NOT_READY))
+                .map(Problem::message)
+                .distinct()
+                .limit(MAX_LISTED_PROBLEMS)
+                .forEach(reasons::add);
         addGroupReasons(
                 reasons,
                 "apply lag exceeds " + MAX_LAG_ENTRIES + " entries for group ",

@@ -4,13 +4,12 @@ import io.grape.server.metrics.GroupView;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ClusterHealth;
-import io.grape.shards.health.ShardHealth;
+import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.load.ShardLoad;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.StringWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -120,14 +119,17 @@ public final class StatusPages {
 
     private int cluster(JsonGenerator json) {
         ShardView view = shards.get();
-        List<String> reasons = new ArrayList<>(health.readinessFailures());
-        if (view != null) {
-            reasons.addAll(view.peerProblems());
-        }
         json.writeStartObject();
         json.writeNumberProperty("node", nodeId);
-        json.writeStringProperty("health", clusterHealth(view, reasons).name().toLowerCase(Locale.ROOT));
-        writeStringArray(json, "reasons", reasons);
+        if (view == null) {
+            json.writeStringProperty("health", ClusterHealth.RED.label());
+            writeStringArray(json, "reasons", List.of("the node is starting"));
+        } else {
+            Health cluster = view.health();
+            json.writeStringProperty("health", cluster.status().label());
+            writeStringArray(json, "reasons", cluster.reasons());
+        }
+        writeStringArray(json, "notReady", health.readinessFailures());
         json.writeNumberProperty("tableEpoch", view == null ? 0 : view.table().epoch());
         json.writeArrayPropertyStart("groups");
         for (GroupView group : health.groups()) {
@@ -144,19 +146,6 @@ public final class StatusPages {
         json.writeEndArray();
         json.writeEndObject();
         return OK;
-    }
-
-    /** Returns the worst locally known health. A node that is not ready counts as degraded. */
-    private ClusterHealth clusterHealth(@Nullable ShardView view, List<String> reasons) {
-        List<ShardHealth> states = new ArrayList<>();
-        states.add(reasons.isEmpty() ? ShardHealth.OK : ShardHealth.DEGRADED);
-        if (view == null || health.groups().stream().anyMatch(group -> !group.hasLeader())) {
-            states.add(ShardHealth.UNAVAILABLE);
-        }
-        for (int shard = 0; view != null && shard < view.table().shardCount(); shard++) {
-            states.add(view.health(shard));
-        }
-        return ClusterHealth.of(states);
     }
 
     private int shards(JsonGenerator json) {
@@ -180,8 +169,9 @@ public final class StatusPages {
         json.writeEndArray();
         json.writeArrayPropertyStart("shards");
         List<ShardLoad> loads = view.loads();
+        Health cluster = view.health();
         for (int shard = 0; shard < table.shardCount(); shard++) {
-            shard(json, view, table, shard, loads.get(shard));
+            shard(json, view, table, shard, loads.get(shard), cluster);
         }
         json.writeEndArray();
         json.writeEndObject();
@@ -201,16 +191,17 @@ public final class StatusPages {
             json.writeEndObject();
             return NOT_FOUND;
         }
-        shard(json, view, table, shard, view.load(shard));
+        shard(json, view, table, shard, view.load(shard), view.health());
         return OK;
     }
 
-    private static void shard(JsonGenerator json, ShardView view, ShardTable table, int shard, ShardLoad load) {
+    private static void shard(
+            JsonGenerator json, ShardView view, ShardTable table, int shard, ShardLoad load, Health cluster) {
         json.writeStartObject();
         json.writeNumberProperty("shard", shard);
         json.writeNumberProperty("group", table.groupOf(shard));
         json.writeNumberProperty("epoch", table.shardEpoch(shard));
-        json.writeStringProperty("health", view.health(shard).name().toLowerCase(Locale.ROOT));
+        json.writeStringProperty("health", view.health(shard, cluster).name().toLowerCase(Locale.ROOT));
         ShardView.Contents contents = view.contents(shard);
         if (!load.isEmpty()) {
             json.writeNumberProperty("rows", load.rows());

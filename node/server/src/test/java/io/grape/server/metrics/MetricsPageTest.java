@@ -6,7 +6,7 @@ import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
-import io.grape.shards.health.ShardHealth;
+import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
 import io.grape.store.query.QueryCounters;
 import io.grape.store.state.NodeBudget;
@@ -51,15 +51,11 @@ public class MetricsPageTest {
         new StoreMetrics(List::of, new NodeBudget(1 << 20)).register(registrar);
         new IntegrityMetrics(List::of, List::of, () -> 0, () -> 0).register(registrar);
         new CheckpointMetrics(List::of).register(registrar);
+        new HealthMetrics(() -> Health.GREEN).register(registrar);
         new ShardMetrics(new ShardView() {
                     @Override
                     public ShardTable table() {
                         return ShardTable.of(16, new ShardGroup(0, ShardGroup.NO_LEADER, List.of(0)));
-                    }
-
-                    @Override
-                    public ShardHealth health(int shard) {
-                        return ShardHealth.OK;
                     }
                 })
                 .register(registrar);

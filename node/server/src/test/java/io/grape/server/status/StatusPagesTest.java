@@ -9,6 +9,7 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
+import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.load.ShardLoad;
@@ -38,7 +39,7 @@ class StatusPagesTest {
         }
 
         @Override
-        public ShardHealth health(int shard) {
+        public ShardHealth health(int shard, Health cluster) {
             return shard == 3 ? ShardHealth.SEALED : ShardHealth.OK;
         }
 

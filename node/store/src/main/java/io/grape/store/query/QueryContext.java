@@ -4,10 +4,13 @@ import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.shards.health.Problem;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.Rejections;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The state shared by read handlers.
@@ -17,12 +20,23 @@ import io.grape.store.state.Rejections;
  * @param limits request limits
  * @param maxReplyLength maximum reply size in bytes
  * @param resultBudget bounds the results that all handlers are building
+ * @param problems supplies the health problems that the node observes
  */
 public record QueryContext(
-        NodeIdentity identity, HostedGroups groups, NodeLimits limits, int maxReplyLength, MemoryBudget resultBudget) {
+        NodeIdentity identity,
+        HostedGroups groups,
+        NodeLimits limits,
+        int maxReplyLength,
+        MemoryBudget resultBudget,
+        Supplier<List<Problem>> problems) {
     /** Creates a context whose handlers together may build one reply of the maximum size. */
     public QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimits limits, int maxReplyLength) {
-        this(identity, groups, limits, maxReplyLength, new MemoryBudget(maxReplyLength));
+        this(identity, groups, limits, maxReplyLength, new MemoryBudget(maxReplyLength), List::of);
+    }
+
+    /** Returns a copy whose status replies carry the supplied problems. */
+    public QueryContext withProblems(Supplier<List<Problem>> source) {
+        return new QueryContext(identity, groups, limits, maxReplyLength, resultBudget, source);
     }
 
     /**

@@ -6,15 +6,25 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.StatusReplyEncoder;
 import io.grape.raft.pipeline.GroupStatus;
+import io.grape.shards.health.ProblemCodec;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StateSample;
 import io.grape.vectors.query.WorkMeter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Reports the Raft state and the state hash of the local replica. */
 final class StatusHandler implements ReadHandler {
+    private static final long MAX_SAMPLE_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** By group, the time since which every sample has overlapped with an entry. */
+    private final Map<Integer, Long> busySinceNs = new HashMap<>();
+
     private final QueryContext context;
     private final ResponseSender replies;
     private final long processId = ProcessHandle.current().pid();
@@ -30,13 +40,15 @@ final class StatusHandler implements ReadHandler {
 
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
-        if (!group.state().sample(sample)) {
+        if (!takeSample(group)) {
             return ErrorCode.BACK_PRESSURE;
         }
         GroupStatus status = group.status();
         NodeIdentity identity = context.identity();
         // A scoped key sends only pings, which must not describe other collections or the host.
         boolean isScoped = replies.principal(request.sessionId()).isScoped();
+        boolean showsProblems = !isScoped && group.groupId() == HostedGroups.METADATA;
+        byte[] problems = ProblemCodec.encode(showsProblems ? context.problems().get() : List.of());
         statusReply
                 .wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(request.sessionId())
@@ -60,9 +72,21 @@ final class StatusHandler implements ReadHandler {
                 .syncPolicy(identity.syncPolicy())
                 .dataDirectory(isScoped ? "" : identity.dataDirectory())
                 .version(identity.version())
-                .corruption(isScoped ? "" : group.state().quarantine().reason());
+                .corruption(isScoped ? "" : group.state().quarantine().reason())
+                .putProblems(problems, 0, problems.length);
         replies.send(request.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + statusReply.encodedLength());
         return ErrorCode.OK;
+    }
+
+    /** The hash exists only between entries. A saturated or frozen apply thread must not make the replica look down. */
+    private boolean takeSample(HostedGroup group) {
+        if (group.state().sample(sample)) {
+            busySinceNs.remove(group.groupId());
+            return true;
+        }
+        sample.set(group.appliedIndex().getAsLong(), 0, group.state().catalog().points());
+        long nowNs = System.nanoTime();
+        return nowNs - busySinceNs.computeIfAbsent(group.groupId(), _ -> nowNs) >= MAX_SAMPLE_WAIT_NS;
     }
 
     /** The metadata group stores no points, so it reports the total of the node's data groups. */

@@ -18,9 +18,9 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class DiskSpaceMonitor implements Agent, DiskSpace {
     /** Always reports enough space. */
-static final DiskSpaceMonitor UNLIMITED = new DiskSpaceMonitor(() -> Long.MAX_VALUE, 0, () -> 0);
+    static final DiskSpaceMonitor UNLIMITED = new DiskSpaceMonitor(() -> Long.MAX_VALUE, 0, () -> 0);
 
-private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier freeSpaceProbe;
     private final long reservedBytes;
@@ -39,8 +39,6 @@ private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
         this.reservedBytes = reservedBytes;
         this.clock = clock;
     }
-
-    
 
     /** Reads the current free space. Thread-safe, but may block. */
     public void refresh() {
@@ -84,7 +82,8 @@ private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** States the free space and the threshold. */
     public String describe() {
         long free = freeBytes;
-        return "the node has " + free + " bytes free (" + (free >> 20) + " MiB) and journal.min-free-mib is " + (reservedBytes >> 20);
+        return "the node has " + free + " bytes free (" + (free >> 20) + " MiB) and journal.min-free-mib is "
+                + (reservedBytes >> 20);
     }
 
     /** Returns the free space at the last poll. */

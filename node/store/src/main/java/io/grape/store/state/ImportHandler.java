@@ -32,7 +32,7 @@ final class ImportHandler implements WriteHandler {
                     request, count, "rows", limits.node().maxBatchPoints());
         }
         // The writes in flight are assumed to have rows of the same size.
-return StorageAdmission.check(request, state, limits, collection, Math.max(1, request.length() / count));
+        return StorageAdmission.check(request, state, limits, collection, Math.max(1, request.length() / count));
     }
 
     @Override

@@ -69,7 +69,7 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
-@HotPath
+    @HotPath
     public DiskSpaceMonitor disk() {
         return budget.disk();
     }
@@ -133,14 +133,14 @@ public final class MappedStore implements CollectionStore {
 
     @Override
     public String describeCeiling(long points) {
-return StoreCeilings.PLATFORM.describeExcess(store, points);
-}
+        return StoreCeilings.PLATFORM.describeExcess(store, points);
+    }
 
-@Override
-@HotPath
-public long growthBytes(long points, long bytes) {
-return bytes + store.newFileBytes(points, bytes);
-}
+    @Override
+    @HotPath
+    public long growthBytes(long points, long bytes) {
+        return bytes + store.newFileBytes(points, bytes);
+    }
 
     @Override
     public ErrorCode checkNodeCapacity(long bytes) {

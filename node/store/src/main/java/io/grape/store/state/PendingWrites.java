@@ -1,8 +1,9 @@
 package io.grape.store.state;
 
+import io.grape.platform.HotPath;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import io.grape.platform.HotPath;
+
 /**
  * Estimates the size of the writes that a leader has admitted and that the free disk space does not reflect yet.
  *

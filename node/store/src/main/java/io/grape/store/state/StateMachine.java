@@ -44,7 +44,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private final StagingStores staging;
     private final Quarantine quarantine = new Quarantine();
     private final CompactionRequests compactionRequests = new CompactionRequests();
-private final PendingWrites pendingWrites = new PendingWrites();
+    private final PendingWrites pendingWrites = new PendingWrites();
     private final VersionHistory versions;
     private final MigrationEventRecorder migrationEvents = new MigrationEventRecorder();
     private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
@@ -134,9 +134,11 @@ private final PendingWrites pendingWrites = new PendingWrites();
         return compactionRequests;
     }
 
-/** Returns the writes that this replica has admitted as leader, which are not replicated. Thread-safe. */
-@HotPath
-public PendingWrites pendingWrites() { return pendingWrites; }
+    /** Returns the writes that this replica has admitted as leader, which are not replicated. Thread-safe. */
+    @HotPath
+    public PendingWrites pendingWrites() {
+        return pendingWrites;
+    }
 
     /** Returns the stores of the collections and the {@link StagingStores}, by ascending id. Thread-safe. */
     public Map<Integer, CollectionStore> storesById() {

@@ -6,7 +6,8 @@ public final class StateSample {
     private long hash;
     private long points;
 
-    void set(long newAppliedIndex, long newHash, long newPoints) {
+    /** Replaces the values. */
+    public void set(long newAppliedIndex, long newHash, long newPoints) {
         appliedIndex = newAppliedIndex;
         hash = newHash;
         points = newPoints;

@@ -1,13 +1,14 @@
 package io.grape.store.state;
 
 import io.grape.codecs.GrapeException;
-import org.jspecify.annotations.Nullable;
-import io.grape.platform.HotPath;
-import io.grape.store.update.PointDraft;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
-import io.grape.codecs.RequestView;
+import io.grape.store.update.PointDraft;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides whether a collection has space for a write. A committed entry must be applied, so a lack of space has to be
  * detected before the append.
@@ -23,8 +24,10 @@ public final class StorageAdmission {
 
     /** Checks the budgets and the disk for a request whose points have at least {@code pointBytes} each. */
     @HotPath
-    static ErrorCode check(RequestView request, StateMachine state, WriteLimits limits, Collection collection, long pointBytes) {
-        long bytes = request.length() + limits.maxInFlightBytes() + state.commands().incomingBytes();
+    static ErrorCode check(
+            RequestView request, StateMachine state, WriteLimits limits, Collection collection, long pointBytes) {
+        long bytes =
+                request.length() + limits.maxInFlightBytes() + state.commands().incomingBytes();
         ErrorCode code = collection.store().checkCapacity(bytes / pointBytes, bytes);
         if (code != ErrorCode.OK) {
             return request.reject(code, describeLimit(code, collection, limits.node(), bytes / pointBytes));
@@ -46,8 +49,11 @@ public final class StorageAdmission {
 
     /** Returns the error that an ordinary write to the collection would get on this node, or null. */
     public static @Nullable GrapeException probe(StateMachine state, Collection collection, NodeLimits limits) {
-        long pointBytes = collection.dimension() > 0 ? plainPointBytes(collection) : PointDraft.fixedRowBytes(collection.schema());
-        long bytes = Math.min(PROBE_BYTES, limits.inFlightBytes()) + state.commands().incomingBytes();
+        long pointBytes = collection.dimension() > 0
+                ? plainPointBytes(collection)
+                : PointDraft.fixedRowBytes(collection.schema());
+        long bytes =
+                Math.min(PROBE_BYTES, limits.inFlightBytes()) + state.commands().incomingBytes();
         long maxBytes = bytes + limits.inFlightBytes();
         ErrorCode code = collection.store().checkCapacity(maxBytes / pointBytes, maxBytes);
         if (code != ErrorCode.OK) {
@@ -77,7 +83,8 @@ public final class StorageAdmission {
     }
 
     private static String describeLimit(ErrorCode code, Collection collection, NodeLimits limits, long points) {
-        String write = "writing to collection '" + collection.name() + "', together with the writes that may be in flight, ";
+        String write =
+                "writing to collection '" + collection.name() + "', together with the writes that may be in flight, ";
         if (code == ErrorCode.STORAGE_FULL) {
             return write + collection.store().describeCeiling(points);
         }

@@ -1,9 +1,9 @@
 package io.grape.store.state;
 
-import java.util.function.LongPredicate;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.update.PointDraft;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,34 +26,41 @@ record StorageAllowance(long limit, boolean isDiskLimit) {
      *
      * @param maxInFlightBytes maximum size of the other requests that may be in flight
      */
-    static StorageAllowance measure(StateMachine state, Collection collection, long requestBytes, long maxInFlightBytes) {
+    static StorageAllowance measure(
+            StateMachine state, Collection collection, long requestBytes, long maxInFlightBytes) {
         // Read the total first. An update that finishes in between then counts twice instead of not at all.
         long total = state.updatedBytes();
         long incoming = state.commands().incomingBytes();
-long rowBytes = PointDraft.fixedRowBytes(collection.schema());
-// Every group on the node may be about to apply the same operation.
-int groups = estimateGroups(state.commands());
-CollectionStore store = collection.store();
+        long rowBytes = PointDraft.fixedRowBytes(collection.schema());
+        // Every group on the node may be about to apply the same operation.
+        int groups = estimateGroups(state.commands());
+        CollectionStore store = collection.store();
 
-long maxPending = requestBytes + maxInFlightBytes;
-long inBudget = allowedBytes(maxPending, extra -> {
-    long bytes = maxPending + incoming + extra;
-    return store.checkCapacity(bytes / rowBytes, bytes) == ErrorCode.OK && store.checkNodeCapacity(extra * groups) == ErrorCode.OK;
-});
-long pending = requestBytes + state.pendingWrites().bytes();
-long onDisk = allowedBytes(pending, extra -> StorageAdmission.fitsDisk(collection, pending + incoming + extra, rowBytes) && store.disk().fits(extra * groups));
-boolean isAtCeiling = store.checkCapacity(maxPending / rowBytes, maxPending) == ErrorCode.STORAGE_FULL;
-return new StorageAllowance(total + Math.min(inBudget, onDisk), onDisk <= inBudget || isAtCeiling);
-}
+        long maxPending = requestBytes + maxInFlightBytes;
+        long inBudget = allowedBytes(maxPending, extra -> {
+            long bytes = maxPending + incoming + extra;
+            return store.checkCapacity(bytes / rowBytes, bytes) == ErrorCode.OK
+                    && store.checkNodeCapacity(extra * groups) == ErrorCode.OK;
+        });
+        long pending = requestBytes + state.pendingWrites().bytes();
+        long onDisk = allowedBytes(
+                pending,
+                extra -> StorageAdmission.fitsDisk(collection, pending + incoming + extra, rowBytes)
+                        && store.disk().fits(extra * groups));
+        boolean isAtCeiling = store.checkCapacity(maxPending / rowBytes, maxPending) == ErrorCode.STORAGE_FULL;
+        return new StorageAllowance(total + Math.min(inBudget, onDisk), onDisk <= inBudget || isAtCeiling);
+    }
 
-/** Returns the pending bytes plus a share of the most that fits besides, or 0 if not even they fit. */
-private static long allowedBytes(long pendingBytes, LongPredicate fitsExtra) {
-long allowed = 0;
-for (long extra = 0; extra <= MAX_EXTRA_BYTES && fitsExtra.test(HEADROOM_DIVISOR * extra); extra = Math.max(MIN_EXTRA_BYTES, 2 * extra)) {
-allowed = pendingBytes + extra;
-}
-return allowed;
-}
+    /** Returns the pending bytes plus a share of the most that fits besides, or 0 if not even they fit. */
+    private static long allowedBytes(long pendingBytes, LongPredicate fitsExtra) {
+        long allowed = 0;
+        for (long extra = 0;
+                extra <= MAX_EXTRA_BYTES && fitsExtra.test(HEADROOM_DIVISOR * extra);
+                extra = Math.max(MIN_EXTRA_BYTES, 2 * extra)) {
+            allowed = pendingBytes + extra;
+        }
+        return allowed;
+    }
 
     private static int estimateGroups(GroupCommands commands) {
         int owned = 0;

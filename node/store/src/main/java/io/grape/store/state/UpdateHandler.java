@@ -1,6 +1,5 @@
 package io.grape.store.state;
 
-import io.grape.store.update.PointDraft;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -10,6 +9,7 @@ import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.model.log.LogDecoder;
 import io.grape.store.update.CompiledBatch;
+import io.grape.store.update.PointDraft;
 import java.util.BitSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -41,10 +41,13 @@ final class UpdateHandler implements WriteHandler {
             return code;
         }
         int points = Math.min(decoder.vectorPoints(), request.length());
-        ErrorCode space = StorageAdmission.checkDisk(request, state, collection, PointDraft.fixedRowBytes(collection.schema()));
-// An update without vectors may need no space, which its allowance decides.
-if (space == ErrorCode.BACK_PRESSURE || (space != ErrorCode.OK && points > 0)) { return space; }
-if (points > 0 && collection.store().shouldThrottle(points)) {
+        ErrorCode space =
+                StorageAdmission.checkDisk(request, state, collection, PointDraft.fixedRowBytes(collection.schema()));
+        // An update without vectors may need no space, which its allowance decides.
+        if (space == ErrorCode.BACK_PRESSURE || (space != ErrorCode.OK && points > 0)) {
+            return space;
+        }
+        if (points > 0 && collection.store().shouldThrottle(points)) {
             return ErrorCode.BACK_PRESSURE;
         }
         StorageAllowance allowance =

@@ -2,7 +2,6 @@ package io.grape.store.state;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.platform.HotPath;
@@ -33,7 +32,8 @@ final class UpsertHandler implements WriteHandler {
         if (!upsert.isConsistent()) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
-        ErrorCode code = StorageAdmission.check(request, state, limits, collection, StorageAdmission.plainPointBytes(collection));
+        ErrorCode code = StorageAdmission.check(
+                request, state, limits, collection, StorageAdmission.plainPointBytes(collection));
         if (code != ErrorCode.OK) {
             return code;
         }
@@ -80,8 +80,6 @@ final class UpsertHandler implements WriteHandler {
         writePoints(collection, commands, index);
         outcome.finish(count, count - (int) (collection.store().size() - sizeBefore));
     }
-
-    
 
     @HotPath
     private ErrorCode checkPoints(RequestView request, Collection collection, NodeLimits limits) {
@@ -146,6 +144,4 @@ final class UpsertHandler implements WriteHandler {
                         + " bytes, but the maximum is " + limits.maxPayloadLength()
                         + "; store large documents elsewhere and put a reference in the payload");
     }
-
-    
 }

@@ -43,8 +43,10 @@ public final class WriteValidator {
             return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);
         }
         ErrorCode code = handlers.get(request.operation()).validate(request, state, limits);
-if (code == ErrorCode.OK) { state.pendingWrites().add(request.length()); }
-return code;
+        if (code == ErrorCode.OK) {
+            state.pendingWrites().add(request.length());
+        }
+        return code;
     }
 
     private static ErrorCode tooLarge(RequestView request) {

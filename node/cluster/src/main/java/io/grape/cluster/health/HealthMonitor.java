@@ -1,0 +1,173 @@
+package io.grape.cluster.health;
+
+import io.grape.codecs.FeatureVersion;
+import io.grape.raft.pipeline.PeerSender;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.health.Health;
+import io.grape.shards.health.PauseAwareClock;
+import io.grape.shards.health.Problem;
+import io.grape.shards.health.Problem.Kind;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.DiskSpaceMonitor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Collects the problems that this node observes and those that its peers report. Run the agent on a thread of its own.
+ * The other methods are thread-safe and never wait for another thread.
+ */
+public final class HealthMonitor implements Agent {
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final HostedGroups groups;
+    private final IntPredicate isDiverged;
+    private final ProgressCheck progress;
+    private final StorageCheck storage;
+    private final PeerReports reports;
+    private final NanoClock clock;
+    private final PauseAwareClock runningTime;
+    private volatile List<Problem> sampled = List.of();
+    private long nextRunNs;
+    private Set<Problem> previousStatus = Set.of();
+
+    /**
+     * The monitor's inputs, all of which are thread-safe.
+     *
+     * @param groups the local replicas
+     * @param pipelines the probe of each pipeline, by number
+     * @param admission the duty cycles of the admission thread
+     * @param suspected supplies the peers that the failure detector suspects
+     * @param isDiverged tests whether a group's replicas differ without a majority
+     * @param disk monitors the data directory's volume
+     * @param limits the storage budgets
+     */
+    public record Sources(
+            HostedGroups groups,
+            List<PipelineProbe> pipelines,
+            DutyCycles admission,
+            Supplier<Set<Integer>> suspected,
+            IntPredicate isDiverged,
+            DiskSpaceMonitor disk,
+            NodeLimits limits) {}
+
+    /** Creates a monitor that sends its reports through {@code peers}. */
+    public HealthMonitor(Sources sources, PeerSender peers, NanoClock clock) {
+        this.groups = sources.groups();
+        this.isDiverged = sources.isDiverged();
+        this.progress = new ProgressCheck(groups, sources.pipelines(), sources.admission(), sources.suspected());
+        this.storage = new StorageCheck(groups, sources.disk(), sources.limits());
+        this.reports = new PeerReports(groups, peers, clock);
+        this.clock = clock;
+        this.runningTime = new PauseAwareClock(clock.nanoTime(), 4 * INTERVAL_NS);
+    }
+
+    @Override
+    public int doWork() {
+        long runningNs = runningTime.advance(clock.nanoTime());
+        if (runningNs < nextRunNs) {
+            return 0;
+        }
+        nextRunNs = runningNs + INTERVAL_NS;
+        List<Problem> problems = new ArrayList<>(progress.run(runningNs));
+        problems.addAll(storage.collections());
+        for (HostedGroup group : groups.dataGroups()) {
+            if (isDiverged.test(group.groupId())) {
+                problems.add(Problem.of(
+                        Kind.DIVERGED,
+                        Problem.ALL,
+                        group.groupId(),
+                        false,
+                        "the replicas of group " + group.groupId() + " differ, and no majority agrees"));
+            }
+        }
+        sampled = problems;
+
+        // A report of a brief state, such as a leadership transfer, would outlast it.
+        List<Problem> status = statusProblems();
+        reports.send(concat(
+                observations(), status.stream().filter(previousStatus::contains).toList()));
+        previousStatus = Set.copyOf(status);
+        return 0;
+    }
+
+    /** Stores a validated {@code HealthReport} frame from a peer. */
+    public void onReport(DirectBuffer frame, int offset) {
+        reports.onReport(frame, offset);
+    }
+
+    /** Returns what this node observes beyond the status of its replicas, for clients that query every node. */
+    public List<Problem> observations() {
+        return concat(storage.freeSpace(), sampled);
+    }
+
+    /** Returns the problems that this node has found itself. */
+    public List<Problem> localProblems() {
+        return concat(statusProblems(), observations());
+    }
+
+    /** Returns the health of the cluster as this node knows it. */
+    public Health health() {
+        List<Health.Group> known =
+                groups.router().table().groups().stream().map(this::describe).toList();
+        List<Problem> fromPeers = groups.metadata().state().featureVersion() < FeatureVersion.RELEASE_0_3
+                ? legacyReports()
+                : reports.received();
+        return new Health(known, concat(localProblems(), fromPeers));
+    }
+
+    /** Compatibility with release 0.2.0, whose nodes report only that a replica is quarantined. */
+    private List<Problem> legacyReports() {
+        List<Problem> problems = new ArrayList<>();
+        for (ShardGroup group : groups.router().table().groups()) {
+            for (int nodeId : groups.quarantinedPeers(group.groupId())) {
+                problems.add(Problem.ofReplica(Kind.QUARANTINED, nodeId, group.groupId(), false, "is quarantined"));
+            }
+        }
+        return problems;
+    }
+
+    private Health.Group describe(ShardGroup group) {
+        int groupId = group.groupId();
+        HostedGroup local = groups.isMember(groupId) ? groups.get(groupId) : null;
+        int desiredReplicas = groups.metadata().state().commands().desiredReplicas(groupId);
+        return new Health.Group(
+                groupId,
+                group.members(),
+                desiredReplicas,
+                local == null ? Health.Group.UNKNOWN_LEADER : local.status().leaderNodeId());
+    }
+
+    private List<Problem> statusProblems() {
+        List<Problem> problems = new ArrayList<>();
+        for (HostedGroup group : groups.all()) {
+            if (groups.isMember(group.groupId())) {
+                problems.addAll(Problem.ofStatus(
+                        groups.nodeId(),
+                        group.groupId(),
+                        group.status().leaderNodeId(),
+                        group.status().isParticipating(),
+                        group.state().quarantine().reason()));
+            }
+        }
+        return problems;
+    }
+
+    private static List<Problem> concat(List<Problem> first, List<Problem> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    @Override
+    public String roleName() {
+        return "health";
+    }
+}

@@ -1,0 +1,120 @@
+package io.grape.cluster.health;
+
+import io.grape.cluster.health.PipelineProbe.Follower;
+import io.grape.cluster.health.ProgressWatch.State;
+import io.grape.raft.journal.PipelineLayout;
+import io.grape.shards.health.Problem;
+import io.grape.shards.health.Problem.Kind;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Finds the threads, replicas and peers that do not keep up. Confined to the health thread. */
+final class ProgressCheck {
+    private final HostedGroups groups;
+    private final List<PipelineProbe> pipelines;
+    private final DutyCycles admission;
+    private final PipelineLayout layout;
+    private final Supplier<Set<Integer>> suspected;
+
+    // A watch that a run does not update is dropped, because its subject has caught up or is gone.
+    private Map<Subject, ProgressWatch> previous = new HashMap<>();
+    private Map<Subject, ProgressWatch> current = new HashMap<>();
+    private long nowNs;
+
+    private record Subject(int nodeId, int groupId) {}
+
+    ProgressCheck(
+            HostedGroups groups,
+            List<PipelineProbe> pipelines,
+            DutyCycles admission,
+            Supplier<Set<Integer>> suspected) {
+        this.groups = groups;
+        this.pipelines = pipelines;
+        this.admission = admission;
+        this.layout = new PipelineLayout(pipelines.size() - 1);
+        this.suspected = suspected;
+    }
+
+    /** Returns the current problems. The time must exclude pauses of the process. */
+    List<Problem> run(long runningNs) {
+        nowNs = runningNs;
+        previous = current;
+        current = new HashMap<>();
+        List<Problem> problems = new ArrayList<>();
+        for (int nodeId : suspected.get()) {
+            // A suspicion must last, because an overloaded machine causes brief ones.
+            if (watch(nodeId, Problem.ALL, 0, 1) == State.STALLED) {
+                problems.add(Problem.of(
+                        Kind.UNREACHABLE,
+                        nodeId,
+                        Problem.ALL,
+                        false,
+                        "node " + nodeId + " does not respond to its peers"));
+            }
+        }
+        List<Map<Kind, String>> faults = new ArrayList<>();
+        for (PipelineProbe pipeline : pipelines) {
+            faults.add(pipeline.faults(nowNs));
+            // The last sample of a stalled pipeline says nothing about its followers.
+            if (!faults.getLast().containsKey(Kind.PIPELINE_STALLED)) {
+                pipeline.followers().forEach(follower -> checkFollower(follower, problems));
+            }
+        }
+        if (admission.isStalled(nowNs)) {
+            faults.forEach(
+                    pipeline -> pipeline.put(Kind.ADMISSION_STALLED, PipelineProbe.stalled("the admission thread")));
+        }
+        for (HostedGroup group : groups.all()) {
+            checkReplica(group, faults.get(layout.pipelineOf(group.groupId())), problems);
+        }
+        return problems;
+    }
+
+    private void checkFollower(Follower follower, List<Problem> problems) {
+        State state = watch(follower.nodeId(), follower.groupId(), follower.matchIndex(), follower.lastIndex());
+        boolean isStalled = state == State.STALLED || follower.isSilent();
+        if (isStalled || state == State.LAGGING) {
+            problems.add(Problem.ofReplica(
+                    isStalled ? Kind.REPLICATION_STALLED : Kind.LAGGING,
+                    follower.nodeId(),
+                    follower.groupId(),
+                    false,
+                    (isStalled ? "is not replicating" : "is lagging") + ": it has acknowledged index "
+                            + follower.matchIndex() + " of " + follower.lastIndex()));
+        }
+    }
+
+    private void checkReplica(HostedGroup group, Map<Kind, String> faults, List<Problem> problems) {
+        int nodeId = groups.nodeId();
+        boolean isLeader = group.status().isLeader();
+        faults.forEach((kind, text) ->
+                problems.add(Problem.of(kind, nodeId, group.groupId(), isLeader, "node " + nodeId + ": " + text)));
+        long committed = group.status().commitIndex();
+        long applied = group.appliedIndex().getAsLong();
+        // While its thread runs, an applied index that stands still means a long entry, which only delays writes.
+        if (watch(nodeId, group.groupId(), applied, committed) != State.KEEPING_UP) {
+            problems.add(Problem.ofReplica(
+                    Kind.LAGGING,
+                    nodeId,
+                    group.groupId(),
+                    isLeader,
+                    "is lagging: it has applied index " + applied + " of " + committed));
+        }
+    }
+
+    private State watch(int nodeId, int groupId, long position, long target) {
+        if (position >= target) {
+            return State.KEEPING_UP;
+        }
+        Subject subject = new Subject(nodeId, groupId);
+        ProgressWatch watch = previous.computeIfAbsent(subject, _ -> new ProgressWatch());
+        current.put(subject, watch);
+        return watch.update(position, target, nowNs);
+    }
+}
