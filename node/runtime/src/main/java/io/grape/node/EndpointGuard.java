@@ -147,7 +147,7 @@ public final class EndpointGuard {
             if (!peers.isEmpty() && ReachabilityProbe.isIgnored(transport, peers, config.endpoint())) {
                 throw refusal(directory + " belongs to node " + config.nodeId()
                         + " of a running cluster, but no member connects to " + config.bindEndpoint()
-                        + ". Start the node at the endpoint that 'grape status' lists, and check that the members can"
+                        + ". Start the node at its previous endpoint, and check that the members can"
                         + " reach it." + COPY_HINT);
             }
             return transport;
