@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.slf4j.LoggerFactory;
 
 /**
  * Main class of a node process with injectable network, disk and clock faults. Accepts the arguments and environment
@@ -53,8 +54,7 @@ final class ChaosNode {
                 }
             }
         } catch (GrapeException e) {
-            System.out.println("Node exited: code=" + e.code() + " text=" + e.getMessage());
-            e.printStackTrace(System.out);
+            LoggerFactory.getLogger(ChaosNode.class).error("Node exited: code={} text={}", e.code(), e.getMessage(), e);
             System.exit(EXIT_FAILURE);
         }
     }
