@@ -108,12 +108,17 @@ public final class EndpointAnnouncer {
         }
         int moves = ownMoves();
         boolean isForAll = moves > 0 || metadata.status().leaderNodeId() == RaftGroup.NO_NODE;
+        Collection<Integer> silent = silentNodes.get();
+        return isForAll || !silent.isEmpty() ? announce(moves, isForAll, silent) : 0;
+    }
+
+    private int announce(int moves, boolean isForAll, Collection<Integer> silent) {
         int length = encode(self.nodeId(), moves, ownEndpoint);
         List<MemberConfig> members = nodes.members();
         int sent = 0;
         for (int i = 0; i < members.size(); i++) {
             int nodeId = members.get(i).nodeId();
-            if (isForAll || silentNodes.get().contains(nodeId)) {
+            if (isForAll || silent.contains(nodeId)) {
                 sent += transport.sendBulkToPeer(nodeId, buffer, 0, length) == SendOutcome.SENT ? 1 : 0;
             }
         }
