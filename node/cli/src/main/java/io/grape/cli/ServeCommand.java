@@ -73,7 +73,8 @@ final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--api-key-file",
             paramLabel = "FILE",
-            description = "Admin API key for --join. Default: the environment variable GRAPE_API_KEY")
+            description = "Admin API key for --join. Default: the environment variable GRAPE_API_KEY, "
+                    + "or else GRAPE_SERVER_API_KEY")
     private @Nullable Path keyFile;
 
     @Option(
@@ -184,7 +185,10 @@ final class ServeCommand implements Callable<Integer> {
             config = config();
         }
         if (movedFrom != null) {
-            EndpointGuard.move(config, movedFrom, requestedEndpoint(config));
+            String endpoint = requestedEndpoint(config);
+            ServedNode.checkExposure(
+                    config, Objects.requireNonNullElse(config.aeron().bind(), endpoint));
+            EndpointGuard.move(config, movedFrom, endpoint);
             config = config();
         }
         String registered = "without --moved-from, because the node has joined at " + config.endpoint();

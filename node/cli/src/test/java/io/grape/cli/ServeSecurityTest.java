@@ -51,10 +51,11 @@ class ServeSecurityTest {
     @ValueSource(
             strings = {
                 "--host 192.0.2.1",
+                "--host 192.0.2.1 --moved-from localhost:9410",
                 "--join localhost:1 --host 192.0.2.1",
                 "--join localhost:1 --http-host 0.0.0.0"
             })
-    void exposedNodeIsRefusedBeforeItListensOrJoins(String options) {
+    void exposedNodeIsRefusedBeforeItListensJoinsOrMoves(String options) {
         assertThatThrownBy(() -> configure(options)).hasMessageContainingAll("--insecure", ServerKey.VARIABLE);
         assertThat(directory).isEmptyDirectory();
     }
