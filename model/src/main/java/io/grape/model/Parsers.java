@@ -1,5 +1,6 @@
 package io.grape.model;
 
+import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -68,12 +69,21 @@ public final class Parsers {
 
     /** Returns a parser, which the caller closes. */
     public JsonParser open(byte[] bytes, int offset, int length) {
+        return factoryFor(length).createParser(ObjectReadContext.empty(), bytes, offset, length);
+    }
+
+    /** Returns a parser of a stream with the given length in bytes. The caller closes it. */
+    public JsonParser open(InputStream in, int length) {
+        return factoryFor(length).createParser(ObjectReadContext.empty(), in);
+    }
+
+    private TokenStreamFactory factoryFor(int length) {
         TokenStreamFactory current = factory;
         if (length >= MIN_COUNTED_BYTES && parsedBytes.addAndGet(length) > BYTES_PER_FACTORY) {
             parsedBytes.set(0);
             factory = current.copy();
         }
-        return current.createParser(ObjectReadContext.empty(), bytes, offset, length);
+        return current;
     }
 
     /** Parses a document, or throws {@link ModelException#malformed}. Empty input gives a missing node. */

@@ -2,6 +2,7 @@ package io.grape.gateway.http;
 
 import io.grape.gateway.core.ApiException;
 import io.grape.model.ModelException;
+import io.grape.model.Parsers;
 import io.grape.model.json.TreeSize;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -14,19 +15,19 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** Buffers a request body within a shared budget, and estimates the size of its JSON tree. Not thread-safe. */
 final class JsonBody implements AutoCloseable {
     private static final int MAX_DEPTH = 160;
     static final int CHUNK_BYTES = 32 << 10;
-    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
-            .build());
+    private static final Parsers PARSERS = Parsers.json(
+            StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
+    private static final JsonMapper JSON = new JsonMapper();
 
     private final List<InputStream> chunks = new ArrayList<>();
     private final TreeSize treeSize = new TreeSize();
@@ -92,8 +93,8 @@ final class JsonBody implements AutoCloseable {
     }
 
     JsonNode parse() {
-        try {
-            return JSON.readTree(new SequenceInputStream(Collections.enumeration(chunks)));
+        try (JsonParser parser = PARSERS.open(new SequenceInputStream(Collections.enumeration(chunks)), length)) {
+            return parser.nextToken() == null ? MissingNode.getInstance() : JSON.readTree(parser);
         } catch (JacksonException ex) {
             throw ModelException.malformed(ex.getOriginalMessage().replaceAll("\\[Source: [^;]*; ", "[")
                     + (ex.getLocation() == null
