@@ -5,8 +5,8 @@ import io.grape.model.Bm25;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.StringHelper;
 
@@ -30,25 +30,29 @@ public final class Bm25Embedder {
     public static Vector.Sparse document(Vector.Text text, int featureVersion) {
         Bm25 options = text.options();
         TextAnalyzer analyzer = new TextAnalyzer(options.analysis(), featureVersion);
-        Map<Integer, Integer> counts = new HashMap<>();
+        // A map of counts would take ten times the heap for the million prefixes that a text can have.
+        IntStream.Builder occurrences = IntStream.builder();
         for (String token : analyzer.documentTokens(text.text())) {
-            count(token, counts);
+            occurrences.add(indexOf(token));
             if (analyzer.matchesPrefixes()) {
                 int longest = Math.min(MAX_PREFIX_LENGTH, token.codePointCount(0, token.length()) - 1);
                 for (int length = Math.max(1, options.analysis().minTokenLength()); length <= longest; length++) {
-                    count(token.substring(0, token.offsetByCodePoints(0, length)), counts);
+                    occurrences.add(indexOf(token.substring(0, token.offsetByCodePoints(0, length))));
                 }
             }
         }
-        double tokens =
-                counts.values().stream().mapToDouble(Integer::doubleValue).sum();
-        double saturation = options.k() * (1 - options.b() + options.b() * tokens / options.averageLength());
-        int[] indices = new int[counts.size()];
+        int[] sorted = occurrences.build().toArray();
+        Arrays.sort(sorted);
+        double saturation = options.k() * (1 - options.b() + options.b() * sorted.length / options.averageLength());
+        int[] indices = distinct(sorted);
         float[] weights = new float[indices.length];
         int next = 0;
-        for (Map.Entry<Integer, Integer> count : counts.entrySet()) {
-            indices[next] = count.getKey();
-            weights[next++] = (float) (count.getValue() * (options.k() + 1) / (saturation + count.getValue()));
+        for (int i = 0; i < indices.length; i++) {
+            int count = 0;
+            for (; next < sorted.length && sorted[next] == indices[i]; next++) {
+                count++;
+            }
+            weights[i] = (float) (count * (options.k() + 1) / (saturation + count));
         }
         return Vector.sparse(indices, weights);
     }
@@ -59,20 +63,28 @@ public final class Bm25Embedder {
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
     public static Vector.Sparse query(Vector.Text text) {
-        Map<Integer, Integer> counts = new HashMap<>();
-        new TextAnalyzer(text.options().analysis()).queryTokens(text.text()).forEach(token -> count(token, counts));
-        float[] weights = new float[counts.size()];
+        List<String> tokens = new TextAnalyzer(text.options().analysis()).queryTokens(text.text());
+        int[] indices = distinct(
+                tokens.stream().mapToInt(Bm25Embedder::indexOf).sorted().toArray());
+        float[] weights = new float[indices.length];
         Arrays.fill(weights, 1);
-        return Vector.sparse(
-                counts.keySet().stream().mapToInt(Integer::intValue).toArray(), weights);
+        return Vector.sparse(indices, weights);
     }
 
-    private static void count(String token, Map<Integer, Integer> counts) {
+    private static int indexOf(String token) {
         // Indices are unsigned, so the result is also right for Integer.MIN_VALUE.
-        counts.merge(Math.abs(StringHelper.murmurhash3_x86_32(new BytesRef(token), 0)), 1, Integer::sum);
-        if (counts.size() > Vector.MAX_COMPONENTS) {
+        return Math.abs(StringHelper.murmurhash3_x86_32(new BytesRef(token), 0));
+    }
+
+    private static int[] distinct(int[] sorted) {
+        int[] indices = IntStream.range(0, sorted.length)
+                .filter(i -> i == 0 || sorted[i] != sorted[i - 1])
+                .map(i -> sorted[i])
+                .toArray();
+        if (indices.length > Vector.MAX_COMPONENTS) {
             throw ModelException.invalid(
                     "text has more than " + Vector.MAX_COMPONENTS + " distinct tokens; split it into passages");
         }
+        return indices;
     }
 }
