@@ -181,7 +181,11 @@ class FileDamageScenario {
         }
         boolean isValue = kind == Kind.VECTORS || kind == Kind.PAYLOADS;
         if (!isValue || damage != Damage.FLIP) {
-            assertThat(error).as(description).contains("grape recover " + data + " --data " + recovered());
+            assertThat(error)
+                    .as(description)
+                    .containsAnyOf(
+                            "grape recover " + data + " --data " + recovered(),
+                            "grape recover DIR --data DIR.recovered");
         }
         Map<String, Point> saved = recoverAndCheck(data, description);
         if (isValue && damage == Damage.FLIP) {

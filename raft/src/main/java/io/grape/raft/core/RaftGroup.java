@@ -229,8 +229,8 @@ public final class RaftGroup {
 
     /**
      * Gives up leadership until the replica is reopened, because the state machine has failed. The log is intact, so the
-     * replica still votes and stores entries. It never campaigns, and reports itself as behind so that no leader selects
-     * it. A leader rejects proposals and transfers leadership instead of stepping down, because it may have the only
+     * replica still votes and stores entries. It campaigns only if it is the only voter, and reports itself as behind so
+     * that no leader selects it. A leader rejects proposals and transfers leadership instead of stepping down, because it may have the only
      * complete log.
      *
      * <p>The log can no longer be compacted, so the replica stops storing entries after four times

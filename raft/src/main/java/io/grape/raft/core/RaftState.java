@@ -215,7 +215,11 @@ final class RaftState {
      */
     boolean mayCampaign() {
         int localNodeId = config.nodeId();
-        return !hasResigned
+        // No other replica can lead, and without a leader clients would time out instead of learning of the failure.
+        boolean isOnlyVoter = membership().incomingCount() == 1
+                && !membership().isJoint()
+                && membership().isVoter(localNodeId);
+        return (!hasResigned || isOnlyVoter)
                 && incarnations.mayParticipate()
                 && rules.mayCampaign(membership().isVoter(localNodeId)
                         || history.at(commitIndex).isVoter(localNodeId));

@@ -295,6 +295,14 @@ class ReplicationTest {
     }
 
     @Test
+    void resignedOnlyVoterIsElectedSoThatClientsReachIt() {
+        TestReplica replica = new TestReplica(1);
+        replica.group.resign(replica.nowNs, replica.out);
+        replica.becomeLeader();
+        assertThat(replica.group.role()).isEqualTo(Role.LEADER);
+    }
+
+    @Test
     void resignedFollowerStopsStoringEntriesAtItsLimit() {
         TestReplica replica = new TestReplica(3);
         replica.append(1, 1, 0, 0, 0, 1);
