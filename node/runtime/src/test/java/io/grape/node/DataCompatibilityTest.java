@@ -7,6 +7,7 @@ import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
@@ -64,8 +65,15 @@ class DataCompatibilityTest {
             try (FileSystem zip = FileSystems.newFileSystem(fixture)) {
                 copy(zip.getPath("/"), data);
             }
-            try (EmbeddedGrape grape = start(data, 100_000)) {
-                verify(grape.client());
+            Path recovered = Path.of(data + ".recovered");
+            assertThat(ClusterRecovery.recover(data, DataDirectory.origin(data), recovered, 0)
+                            .losses()
+                            .isEmpty())
+                    .isTrue();
+            for (Path home : List.of(data, recovered)) {
+                try (EmbeddedGrape grape = start(home, 100_000)) {
+                    verify(grape.client());
+                }
             }
         }
     }
