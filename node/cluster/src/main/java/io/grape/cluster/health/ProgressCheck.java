@@ -80,13 +80,15 @@ final class ProgressCheck {
         State state = watch(follower.nodeId(), follower.groupId(), follower.matchIndex(), follower.lastIndex());
         boolean isStalled = state == State.STALLED || follower.isSilent();
         if (isStalled || state == State.LAGGING) {
+            String evidence = follower.isSilent()
+                    ? "its leader receives no valid responses"
+                    : "it has acknowledged index " + follower.matchIndex() + " of " + follower.lastIndex();
             problems.add(Problem.ofReplica(
                     isStalled ? Kind.REPLICATION_STALLED : Kind.LAGGING,
                     follower.nodeId(),
                     follower.groupId(),
                     false,
-                    (isStalled ? "is not replicating" : "is lagging") + ": it has acknowledged index "
-                            + follower.matchIndex() + " of " + follower.lastIndex()));
+                    (isStalled ? "is not replicating" : "is lagging") + ": " + evidence));
         }
     }
 
