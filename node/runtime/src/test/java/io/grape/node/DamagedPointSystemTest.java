@@ -145,6 +145,7 @@ class DamagedPointSystemTest {
                 Value.NAMED,
                 points -> points.update(Update.updateVectors(Point.of(DAMAGED).vector("named", 1, 2))));
         assertClearedBy(Value.SPARSE, points -> points.dropVector("sparse"));
+        Wait.until("green", () -> health().contains("\"green\"") && !health().contains("damaged"));
         client.listCollections().forEach(collection -> assertUsable(client.on(collection)));
         stop();
         start();
@@ -212,15 +213,17 @@ class DamagedPointSystemTest {
         members.add(new MemberConfig(1, TestNodes.freeEndpoints(1).getFirst(), true));
         client.admin().addNode(1, members.getLast().endpoint());
         try (GrapeNode joiner = launch(1)) {
-            Wait.until(
-                    "the transfer to start",
-                    () -> node.checkpointCounters(GROUP).sentBytes() > 0);
-            assertDamaged(() -> read(points, Filter.all()));
+            Wait.until("the transfer to find the damage", () -> health().contains("has damaged points: 7;"));
+            assertContained(points, Value.DENSE);
             assertThat(joiner.checkpointCounters(GROUP).installed()).isZero();
             points.upsert(point(DAMAGED));
             Wait.until("the snapshot", () -> joiner.checkpointCounters(GROUP).installed() > 0);
             assertUsable(points);
         }
+    }
+
+    private String health() {
+        return node.statusPages().get("/cluster/health", "").body();
     }
 
     private void awaitCheckpoint() {
