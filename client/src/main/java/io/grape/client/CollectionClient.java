@@ -506,8 +506,8 @@ public final class CollectionClient {
     /**
      * Applies write operations in order, each exactly once.
      *
-     * <p>The operations are divided into parts by Raft group and then by size, at 256 KiB. Each part is atomic and has
-     * its own request timeout. The update as a whole is not atomic.
+     * <p>The operations are divided into parts by Raft group and then by size, at 256 KiB. Several operations stay in
+     * one part per group if they fit in a log entry. Each part is atomic and has its own request timeout.
      *
      * @param operations any number of operations on any number of points
      * @return the totals of all operations

@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.model.update.Update;
 import java.util.BitSet;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +51,22 @@ public final class UpdateException extends GrapeException {
         this.applied = applied;
     }
 
+    /** REST and gRPC callers see only the message, so it must tell them whether anything was applied. */
     private static String summarize(List<Part> parts) {
-        return parts.size() == 1
-                ? ""
-                : " (parts of the update: " + parts.size() + ", applied: " + count(parts, Status.APPLIED)
-                        + ", outcome unknown: " + count(parts, Status.UNKNOWN) + ")";
+        if (parts.size() == 1) {
+            return "";
+        }
+        StringJoiner summary = new StringJoiner("; ", " (the update had " + parts.size() + " parts: ", ")");
+        for (Status status : Status.values()) {
+            List<Integer> groups = parts.stream()
+                    .filter(part -> part.status() == status)
+                    .map(Part::groupId)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            summary.add(count(parts, status) + " " + status + (groups.isEmpty() ? "" : " in groups " + groups));
+        }
+        return summary.toString();
     }
 
     private static long count(List<Part> parts, Status status) {

@@ -4,8 +4,10 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.model.json.BatchHeap;
 import io.grape.model.json.UpdateBatches;
 import io.grape.model.update.Update;
+import io.grape.model.update.UpdateCost;
 import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
 import java.util.ArrayDeque;
@@ -63,7 +65,39 @@ final class UpdateSplitter {
             List<Update> operations, BitSet scope, int collectionId, ShardTable table, int maxMessageLength) {
         UpdateSplitter splitter = new UpdateSplitter(table, collectionId, scope, maxMessageLength);
         operations.forEach(splitter::splitByGroup);
+        // Small parts replicate more smoothly, but operations that are sent together usually depend on each other.
+        if (operations.size() > 1) {
+            int maxBytes = Math.min(MAX_OPERATION_BYTES, maxMessageLength - ENVELOPE_BYTES);
+            splitter.parts.values().forEach(queue -> joinIfPossible(queue, maxBytes));
+        }
         return splitter.parts;
+    }
+
+    /** Replaces a group's parts with one, if every leader would admit it as a log entry. */
+    private static void joinIfPossible(ArrayDeque<Part> queue, int maxBytes) {
+        if (queue.size() == 1 || queue.stream().mapToLong(part -> part.bytes).sum() > maxBytes) {
+            return;
+        }
+        Part whole = new Part();
+        for (Part part : queue) {
+            whole.shards.or(part.shards);
+            whole.operations.addAll(part.operations);
+            whole.encoded.addAll(part.encoded);
+            whole.bytes += part.bytes;
+        }
+        if (isAffordable(whole)) {
+            queue.clear();
+            queue.add(whole);
+        }
+    }
+
+    private static boolean isAffordable(Part part) {
+        try {
+            long decodedBytes = BatchHeap.estimate(UpdateBatches.join(part.encoded), BatchHeap.MIN_SHARE_BYTES);
+            return decodedBytes + UpdateCost.check(part.operations) <= BatchHeap.MIN_SHARE_BYTES;
+        } catch (GrapeException tooExpensive) {
+            return false;
+        }
     }
 
     private void splitByGroup(Update operation) {

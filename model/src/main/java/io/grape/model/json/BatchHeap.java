@@ -13,6 +13,9 @@ import tools.jackson.core.TokenStreamContext;
  * payload can become a hundred bytes of objects. The sizes assume compressed pointers.
  */
 public final class BatchHeap {
+    /** The heap that every leader allows one update: enough for an entry of vectors, or for the longest text condition. */
+    public static final long MIN_SHARE_BYTES = 32L << 20;
+
     private static final int REFERENCE_BYTES = 6;
     private static final int NUMBER_BYTES = 24;
     private static final int STRING_BYTES = 64;
