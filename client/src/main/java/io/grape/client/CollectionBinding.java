@@ -25,8 +25,8 @@ final class CollectionBinding {
     static final long BY_ID = 0;
 
     private static final long LAGGING_REPLICA_DELAY_NS = 2_000_000;
-    private static final Set<ErrorCode> SCHEMA_ERRORS =
-            Set.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.BAD_REQUEST);
+    private static final Set<ErrorCode> SCHEMA_ERRORS = Set.of(
+            ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.BAD_REQUEST, ErrorCode.FILTER_TOO_WIDE);
 
     private final GrapeClient client;
     private final @Nullable String name;

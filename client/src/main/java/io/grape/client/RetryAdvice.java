@@ -78,6 +78,7 @@ public enum RetryAdvice {
                     INVALID_EF,
                     BATCH_TOO_LARGE,
                     WRITE_TOO_EXPENSIVE,
+                    FILTER_TOO_WIDE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> CHANGE_REQUEST;
             case AUTHENTICATION_FAILED,

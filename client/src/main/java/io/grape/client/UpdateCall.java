@@ -9,6 +9,7 @@ import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
 import io.grape.model.update.Updates;
+import io.grape.model.update.WriteFilters;
 import io.grape.shards.ShardTable;
 import java.util.BitSet;
 import java.util.List;
@@ -63,6 +64,7 @@ final class UpdateCall {
         for (Update operation : operations) {
             Updates.checkVectors(operation, collection.schema());
             Updates.checkPayloads(operation);
+            WriteFilters.check(operation, collection.schema(), null);
         }
         UpdateCost.check(operations);
         BitSet allShards = new BitSet();

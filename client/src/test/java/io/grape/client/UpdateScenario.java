@@ -29,6 +29,7 @@ import io.grape.shards.ShardTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -128,6 +129,17 @@ class UpdateScenario extends ClientFixture {
     }
 
     @Test
+    void invalidOperationKeepsTheWholeUpdateFromEveryGroup() {
+        try (GrapeClient client = connect(config -> {})) {
+            Update tooWide =
+                    Update.upsert(Point.of(1)).condition(Filter.field("title").text(""));
+            assertThatThrownBy(() -> client.on(WORDS).update(INCREMENT_ALL, tooWide))
+                    .hasMessageContaining("blank text");
+        }
+        assertThat(applied).isEmpty();
+    }
+
+    @Test
     void sequencedPointsAreOneWriteToOneGroup() {
         List<Point> points = points(GroupFrames.idsOf(WORDS.id(), 2, 3), 10);
         try (GrapeClient client = connect(config -> {})) {
@@ -167,6 +179,8 @@ class UpdateScenario extends ClientFixture {
                     .extracting(Part::status)
                     .containsExactly(Status.APPLIED, Status.REJECTED, Status.NOT_SENT);
             assertThat(failure.parts().get(1).operations()).containsExactly(Update.upsert(points.get(1)));
+            assertThat(failure)
+                    .hasMessageContaining("3 parts: 1 APPLIED in groups [1]; 1 REJECTED in groups [1]; 0 UNKNOWN");
             assertThat(failure.applied().inserted()).isEqualTo(2);
             assertThat(failure.hadNoEffect()).isFalse();
         }
@@ -261,6 +275,23 @@ class UpdateScenario extends ClientFixture {
                 .hasSize(1);
         assertThatThrownBy(() -> split.apply(Update.append(many, "v", "x".repeat(9 << 20))))
                 .hasMessageContaining("but the maximum is");
+    }
+
+    @Test
+    void severalOperationsAreOnePartUnlessTheyExceedALogEntry() {
+        long[] ids = GroupFrames.idsOf(WORDS.id(), 1, 3);
+        Update delete = Update.delete(ids(ids));
+        Update large = Update.upsert(points(ids, 1 << 20));
+        Update heapHungry = Update.setPayload(ids(ids), Map.of("v", Collections.nCopies(200_000, List.of())));
+        Function<List<Update>, Integer> parts = updates -> UpdateSplitter.split(
+                        updates, new BitSet(), WORDS.id(), TABLE, MessageLimits.MAX_REQUEST_BYTES)
+                .get(1)
+                .size();
+
+        assertThat(parts.apply(List.of(delete, large))).isEqualTo(1);
+        assertThat(parts.apply(List.of(large))).isEqualTo(3);
+        assertThat(parts.apply(List.of(large, large, large))).isEqualTo(9);
+        assertThat(parts.apply(List.of(heapHungry, heapHungry))).isEqualTo(2);
     }
 
     @Test

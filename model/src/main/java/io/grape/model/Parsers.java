@@ -6,6 +6,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
@@ -64,6 +65,13 @@ public final class Parsers {
         return new Parsers(CBORFactory.builder()
                 .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
                 .streamReadConstraints(LIMITS.rebuild().maxTokenCount(maxTokens).build())
+                .build());
+    }
+
+    /** Returns a source of parsers that fail on a repeated member, of which a tree would keep only the last. */
+    public Parsers rejectingDuplicates() {
+        return new Parsers(factory.rebuild()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build());
     }
 

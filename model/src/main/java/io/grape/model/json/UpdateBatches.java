@@ -1,6 +1,7 @@
 package io.grape.model.json;
 
 import io.grape.model.ModelException;
+import io.grape.model.Parsers;
 import io.grape.model.update.Update;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -11,6 +12,8 @@ public final class UpdateBatches {
     // An array of indefinite length; see RFC 8949, section 3.2.2.
     private static final int ARRAY_START = 0x9F;
     private static final int ARRAY_END = 0xFF;
+
+    private static final Parsers REQUESTS = Trees.CBOR_PARSERS.rejectingDuplicates();
 
     private UpdateBatches() {}
 
@@ -30,11 +33,11 @@ public final class UpdateBatches {
 
     /** Decodes the body of a request, not of a log entry; throws {@link ModelException} if it is invalid. */
     public static List<Update> decode(byte[] body) {
-        JsonNode operations = Trees.fromCbor(body);
+        JsonNode operations = REQUESTS.parse(body);
         if (!operations.isArray()) {
             throw ModelException.malformed(
                     "the operations are of type " + operations.getNodeType() + ", but must be an array");
         }
-        return operations.valueStream().map(UpdateCodec::decode).toList();
+        return operations.valueStream().map(UpdateRequests::decode).toList();
     }
 }

@@ -32,14 +32,6 @@ public final class UpdateCodec {
     public static Update decode(JsonNode tree) {
         return update(Input.of(tree));
     }
-    /** Decodes the body of the named operation, such as {@code set_payload}. */
-    public static Update decode(String operation, JsonNode body) {
-        return decode(Trees.object(operation, body));
-    }
-    /** Decodes {@code {operations: [...]}}. */
-    public static List<Update> decodeBatch(JsonNode tree) {
-        return Input.of(tree).get("operations").list(UpdateCodec::update);
-    }
 
     private static ObjectNode encodeWith(Update update, ObjectNode body) {
         return switch (update) {
@@ -97,7 +89,7 @@ public final class UpdateCodec {
         };
     }
 
-    private static Update update(Input tagged) {
+    static Update update(Input tagged) {
         String operation = tagged.variant(
                 "upsert",
                 "update_vectors",

@@ -158,8 +158,8 @@ class CodecTest {
                 Update.increment(SEVEN, "a", 9007199254740993L));
         UPDATE.check("{increment: {points: [7], key: 'a', by: 1.0}}", Update.increment(SEVEN, "a", 1.0));
         UPDATE.check("{append: {points: [7], key: 'a', values: ['x', 0.1]}}", Update.append(SEVEN, "a", "x", 0.1));
-        assertThat(UpdateCodec.decodeBatch(json("{operations: [{delete: {points: [7]}}]}")))
-                .containsExactly(UpdateCodec.decode("delete", json("{points: [7]}")));
+        assertThat(UpdateRequests.decodeBatch(json("{operations: [{delete: {points: [7]}}]}")))
+                .containsExactly(UpdateRequests.decode("delete", json("{points: [7]}")));
     }
 
     @Test

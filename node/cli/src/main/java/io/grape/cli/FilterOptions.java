@@ -2,7 +2,7 @@ package io.grape.cli;
 
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.FilterCodec;
+import io.grape.model.json.UpdateRequests;
 import io.grape.model.update.Selector;
 import io.grape.model.where.WhereParser;
 import java.util.List;
@@ -32,7 +32,7 @@ final class FilterOptions {
         String text = expression;
         Filter where =
                 text == null ? Filter.all() : ArgumentException.parsing("--where", () -> WhereParser.parse(text));
-        return json == null ? where : where.and(JsonArguments.one("--filter", json, FilterCodec::decode));
+        return json == null ? where : where.and(JsonArguments.one("--filter", json, UpdateRequests::decodeFilter));
     }
 
     /** Selects the points of a write: the listed ones, the matching ones, or the listed ones that match. */

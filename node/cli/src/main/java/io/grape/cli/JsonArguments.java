@@ -68,12 +68,11 @@ final class JsonArguments {
      * Rejects members that a decoder ignored, as it must for Qdrant's clients. Here they are most likely misspelt.
      *
      * @param encoded the decoded value, encoded again
-     * @param synonyms members that are encoded under another name
      */
-    static void rejectIgnored(JsonNode given, JsonNode encoded, String... synonyms) {
+    static void rejectIgnored(JsonNode given, JsonNode encoded) {
         given.forEachEntry((name, value) -> {
             boolean isEmpty = value.isNull() || (value.isContainer() && value.isEmpty());
-            if (!isEmpty && !encoded.has(name) && !List.of(synonyms).contains(name)) {
+            if (!isEmpty && !encoded.has(name)) {
                 throw ModelException.malformed(
                         "member " + Checks.quote(name) + " has no effect here; correct or remove it");
             }

@@ -3,7 +3,7 @@ package io.grape.cli;
 import io.grape.client.GrapeClient;
 import io.grape.client.UpdateResult;
 import io.grape.model.PointId;
-import io.grape.model.json.UpdateCodec;
+import io.grape.model.json.UpdateRequests;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.util.ArrayList;
@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code grape update}: changes payloads and vectors, or applies a batch of operations. */
 @Command(
@@ -108,12 +107,6 @@ final class UpdateCommand implements Callable<Integer> {
         if (!ids.isEmpty() || !changes.isEmpty()) {
             throw new ArgumentException("--batch cannot be combined with ids or other changes; put them in the batch");
         }
-        return JsonArguments.many("operations", json, tree -> {
-            Update update = UpdateCodec.decode(tree);
-            ObjectNode encoded = UpdateCodec.encode(update);
-            JsonArguments.rejectIgnored(tree, encoded);
-            encoded.forEachEntry((kind, body) -> JsonArguments.rejectIgnored(tree.get(kind), body, "batch", "vectors"));
-            return update;
-        });
+        return JsonArguments.many("operations", json, UpdateRequests::decode);
     }
 }

@@ -217,6 +217,11 @@ class DataCommandsTest {
         assertThat(grape.client().on("films").count(Filter.all()).points()).isEqualTo(3);
     }
 
+    @Test
+    void nullFilterDoesNotSelectEveryPoint() throws IOException {
+        invalidInputChangesNothing(2, "delete -c films --filter " + file("null.json", "null"), "must be a filter");
+    }
+
     private static void load(String name, int points, int dimension) {
         Random random = new Random(1);
         PointBatch batch = new PointBatch(dimension);

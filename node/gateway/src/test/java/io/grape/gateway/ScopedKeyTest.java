@@ -35,7 +35,13 @@ class ScopedKeyTest {
     /** Bodies of which at least one is valid for each route that takes a collection. */
     private static final List<String> BODIES = List.of(
             "{}",
-            "{'ids':[1],'points':[1],'payload':{},'keys':['a'],'key':'a','by':1,'values':[1],'vector':['']}",
+            "{'ids':[1],'key':'a'}",
+            "{'points':[1]}",
+            "{'points':[1],'payload':{}}",
+            "{'points':[1],'keys':['a']}",
+            "{'points':[1],'key':'a','by':1}",
+            "{'points':[1],'key':'a','values':[1]}",
+            "{'points':[1],'vector':['']}",
             "{'points':[{'id':1,'vector':[1]}]}",
             "{'operations':[{'delete':{'points':[1]}}]}",
             "{'searches':[]}",

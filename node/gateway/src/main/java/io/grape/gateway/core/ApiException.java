@@ -44,6 +44,7 @@ public final class ApiException extends RuntimeException {
                     INVALID_EF,
                     BATCH_TOO_LARGE,
                     WRITE_TOO_EXPENSIVE,
+                    FILTER_TOO_WIDE,
                     EMPTY_BATCH,
                     MESSAGE_TOO_LARGE,
                     COLLECTION_LIMIT,

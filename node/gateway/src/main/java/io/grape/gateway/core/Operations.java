@@ -12,8 +12,8 @@ import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
+import io.grape.shards.ShardTable;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
@@ -81,34 +81,25 @@ public final class Operations {
 
     /** Commits one operation. */
     public static UpdateResult update(CollectionClient collection, Update operation) {
-        UpdateResult result = collection.update(operation);
+        return commit(collection, List.of(operation));
+    }
+
+    /** Checks a batch and commits it as one update, with the guarantees of {@link CollectionClient#update(List)}. */
+    public UpdateResult updateBatch(CollectionClient collection, List<Update> operations) {
+        if (operations.size() > 1 && client.shards().table().soleOwner() == ShardTable.MULTIPLE_OWNERS) {
+            // With an outdated schema, the client could send an operation that one group rejects while others proceed.
+            collection.describe();
+        }
+        return commit(collection, operations);
+    }
+
+    private static UpdateResult commit(CollectionClient collection, List<Update> operations) {
+        UpdateResult result = collection.update(operations);
         if (result.positions().isEmpty()) {
-            // An operation without points reaches no node, but must still fail if the collection was dropped.
+            // An update without points reaches no node, but must still fail if the collection was dropped.
             collection.describe();
         }
         return result;
-    }
-
-    /**
-     * Commits operations one after another, and returns a result for each.
-     *
-     * @throws ApiException at the first failure; earlier operations stay applied
-     */
-    public static List<UpdateResult> updateInOrder(CollectionClient collection, List<Update> operations) {
-        List<UpdateResult> results = new ArrayList<>();
-        try {
-            operations.forEach(operation -> results.add(update(collection, operation)));
-            return results;
-        } catch (GrapeException ex) {
-            ApiException failure = ApiException.of(ex);
-            if (results.isEmpty()) {
-                throw failure;
-            }
-            // 429 would invite the client to repeat the applied operations.
-            throw new ApiException(
-                    failure.status() == 429 ? 503 : failure.status(),
-                    failure.getMessage() + " (operations applied before the failure: " + results.size() + ")");
-        }
     }
 
     /** Estimates the heap for a result of the given number of points, for {@link Admission.Permit#grow}. */

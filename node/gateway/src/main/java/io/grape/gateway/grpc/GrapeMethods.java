@@ -10,7 +10,7 @@ import io.grape.gateway.admin.AdminJson;
 import io.grape.gateway.admin.AdminService;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.core.Operations;
-import io.grape.model.json.UpdateCodec;
+import io.grape.model.json.UpdateRequests;
 import io.grape.model.update.Update;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.qdrant.client.grpc.Points;
@@ -41,10 +41,10 @@ final class GrapeMethods {
         return List.of(
                 update(
                         "CompareAndSet",
-                        call -> UpdateCodec.decode(call.get("operation").node())
+                        call -> UpdateRequests.decode(call.get("operation").node())
                                 .ifVersion(call.get("if_version").integer())),
-                update("Increment", call -> UpdateCodec.decode("increment", call.body())),
-                update("Append", call -> UpdateCodec.decode("append", call.body())),
+                update("Increment", call -> UpdateRequests.decode("increment", call.arguments())),
+                update("Append", call -> UpdateRequests.decode("append", call.arguments())),
                 report("GetState", Role.READ, AdminService::cluster),
                 report("ListMembers", Role.READ, admin -> Map.of("members", admin.members())),
                 report("GetShards", Role.READ, AdminService::shards),

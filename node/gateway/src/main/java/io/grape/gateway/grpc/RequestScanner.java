@@ -3,11 +3,13 @@ package io.grape.gateway.grpc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.WireFormat;
 import io.grape.gateway.core.Backend;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import java.io.IOException;
+import java.util.BitSet;
 
 /** Inspects a serialized request before it is parsed, because two bytes on the wire can become hundreds on the heap. */
 final class RequestScanner {
@@ -24,19 +26,24 @@ final class RequestScanner {
     /**
      * Returns the estimated heap use of the decoded request, in bytes.
      *
+     * @param isWrite whether to reject a second value for a field or oneof, for which the parser would drop the first
      * @throws ModelException for an unknown field, which may be a condition or option from a later version of the API
      * @throws IOException if the bytes are not a protobuf message
      */
-    static long heapBytes(byte[] request, Descriptor type) throws IOException {
-        return (long) HEAP_PER_BYTE * request.length + scan(CodedInputStream.newInstance(request), type, 1);
+    static long heapBytes(byte[] request, Descriptor type, boolean isWrite) throws IOException {
+        return (long) HEAP_PER_BYTE * request.length + scan(CodedInputStream.newInstance(request), type, 1, isWrite);
     }
 
-    private static long scan(CodedInputStream in, Descriptor type, int depth) throws IOException {
+    private static long scan(CodedInputStream in, Descriptor type, int depth, boolean isWrite) throws IOException {
         Checks.range("nesting depth of messages", depth, 1, MAX_DEPTH);
         long bytes = HEAP_PER_MESSAGE;
+        BitSet seen = new BitSet();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             int wireType = WireFormat.getTagWireType(tag);
+            if (isWrite && field != null && !field.isRepeated()) {
+                checkFirstValue(field, seen);
+            }
             if (field != null && field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 int length = in.readRawVarint32();
                 in.skipRawBytes(length);
@@ -48,7 +55,7 @@ final class RequestScanner {
                                 + "; use only the features of Qdrant " + Backend.QDRANT_VERSION);
             } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
                 int outer = in.pushLimit(in.readRawVarint32());
-                bytes += scan(in, field.getMessageType(), depth + 1);
+                bytes += scan(in, field.getMessageType(), depth + 1, isWrite);
                 in.popLimit(outer);
             } else {
                 in.skipField(tag);
@@ -56,5 +63,16 @@ final class RequestScanner {
             }
         }
         return bytes;
+    }
+
+    /** @param seen indexes of the fields that have a value; the first field of a oneof stands for all of them */
+    private static void checkFirstValue(FieldDescriptor field, BitSet seen) {
+        OneofDescriptor union = field.getRealContainingOneof();
+        int index = (union == null ? field : union.getField(0)).getIndex();
+        if (seen.get(index)) {
+            throw ModelException.malformed(field.getContainingType().getName() + " has several values for "
+                    + (union == null ? field.getName() : union.getName()) + "; set only one");
+        }
+        seen.set(index);
     }
 }

@@ -162,7 +162,7 @@ final class RequestTrees {
         }
         ArrayNode array = map.arrayNode(elements.size());
         for (Object element : elements) {
-            // Qdrant drops empty conditions, and clients send them for absent ones.
+            // Qdrant drops empty conditions, and clients send them for absent ones. Only reads get here with one.
             if (!(element instanceof Common.Condition condition && condition.getSerializedSize() == 0)) {
                 array.add(value(field, element));
             }

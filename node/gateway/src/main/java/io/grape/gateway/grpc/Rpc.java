@@ -36,6 +36,11 @@ record Rpc(
                 handler);
     }
 
+    /** Returns whether the method may change data or the cluster. */
+    boolean mayWrite() {
+        return role != null && role != Role.READ;
+    }
+
     /** Returns the name on the wire, such as {@code qdrant.Points/Query}. */
     String name() {
         return MethodDescriptor.generateFullMethodName(method.getService().getFullName(), method.getName());

@@ -7,6 +7,7 @@ import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.TimeLimit;
 import io.grape.model.Checks;
 import io.grape.model.json.Input;
+import io.grape.model.json.Trees;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
 import io.grpc.Context;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The request and response of one executing call. Not thread-safe. */
 final class RpcCall {
@@ -62,6 +64,11 @@ final class RpcCall {
     /** Returns the request in REST syntax. */
     JsonNode body() {
         return body;
+    }
+
+    /** Returns the {@link #body} without the name of the collection, which REST has in the path. */
+    JsonNode arguments() {
+        return Trees.object().setAll((ObjectNode) body).without("collection_name");
     }
 
     /** Returns a member of the {@link #body}. */

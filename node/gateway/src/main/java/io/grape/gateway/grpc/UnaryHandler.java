@@ -137,13 +137,17 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private Message parse(byte[] bytes) {
         Descriptor type = rpc.method().getInputType();
         try {
-            requestHeapBytes = RequestScanner.heapBytes(bytes, type);
+            requestHeapBytes = RequestScanner.heapBytes(bytes, type, rpc.mayWrite());
             // Health checks are small, and must be answered under load.
             if (rpc.role() != null) {
                 lease = backend.acquire(key);
                 permit = backend.admission().admit(requestHeapBytes);
             }
-            return rpc.request().getParserForType().parseFrom(bytes);
+            Message request = rpc.request().getParserForType().parseFrom(bytes);
+            if (rpc.mayWrite()) {
+                WriteMessages.check(request);
+            }
+            return request;
         } catch (IOException ex) {
             throw ModelException.malformed("the request is not a " + type.getFullName() + ": " + ex.getMessage());
         }

@@ -6,13 +6,14 @@ import io.grape.gateway.core.TuningOptions;
 import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateCodec;
+import io.grape.model.json.UpdateRequests;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.update.Update;
 import io.grpc.MethodDescriptor;
 import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.PointsGrpc;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
@@ -49,16 +50,15 @@ final class WriteMethods {
 
     private static Rpc update(MethodDescriptor<?, ?> stub, String operation) {
         return Rpc.of(stub, Role.WRITE, call -> {
-            Update update = UpdateCodec.decode(operation, call.body());
+            Update update = UpdateRequests.decode(operation, call.arguments());
             call.result(result(call, Operations.operationId(Operations.update(call.collection(), update))));
         });
     }
 
     private static void batch(RpcCall call) {
-        List<Update> updates = UpdateCodec.decodeBatch(call.body());
-        call.result(Operations.updateInOrder(call.collection(), updates).stream()
-                .map(result -> result(call, Operations.operationId(result)))
-                .toList());
+        List<Update> updates = UpdateRequests.decodeBatch(call.arguments());
+        long operationId = Operations.operationId(call.operations().updateBatch(call.collection(), updates));
+        call.result(Collections.nCopies(updates.size(), result(call, operationId)));
     }
 
     private static Rpc alter(MethodDescriptor<?, ?> stub, Function<RpcCall, SchemaChange> decoder) {

@@ -1,6 +1,7 @@
 package io.grape.gateway.http;
 
 import io.grape.gateway.core.Operations;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -12,6 +13,9 @@ public interface Call {
     /** Returns a query parameter, or null if it is absent. */
     @Nullable
     String query(String name);
+
+    /** Returns the names of the query parameters. */
+    Set<String> queryNames();
 
     /** Returns the JSON body, or a missing node if there is none. */
     JsonNode body();

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
@@ -260,6 +261,11 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         @Override
         public @Nullable String query(String name) {
             return query.getValue(name);
+        }
+
+        @Override
+        public Set<String> queryNames() {
+            return query.getNames();
         }
 
         @Override

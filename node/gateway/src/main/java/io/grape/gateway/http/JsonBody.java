@@ -26,7 +26,8 @@ final class JsonBody implements AutoCloseable {
     private static final int MAX_DEPTH = 160;
     static final int CHUNK_BYTES = 32 << 10;
     private static final Parsers PARSERS = Parsers.json(
-            StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
+                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            .rejectingDuplicates();
     private static final JsonMapper JSON = new JsonMapper();
 
     private final List<InputStream> chunks = new ArrayList<>();

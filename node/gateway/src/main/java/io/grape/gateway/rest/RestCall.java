@@ -17,6 +17,8 @@ import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Names;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,8 @@ import tools.jackson.databind.JsonNode;
 final class RestCall {
     static final String COLLECTION = "/collections/{name}";
     static final String POINTS = COLLECTION + "/points";
+
+    private static final List<String> PARAMETERS = List.of("wait", "ordering", "consistency", "timeout");
 
     private static final Pattern BOOLEAN = Pattern.compile("true|false");
     private static final Pattern ORDERING = Pattern.compile("weak|medium|strong");
@@ -48,7 +52,38 @@ final class RestCall {
 
     /** Returns a route that validates the parameters, enforces the timeout and wraps the result in the envelope. */
     static Route route(String method, String path, Role role, Function<RestCall, JsonNode> operation) {
-        return Route.json(method, path, role, call -> new RestCall(call).run(operation));
+        return Route.json(method, path, role, call -> {
+            boolean isDrop = method.equals("DELETE");
+            if (isDrop || role == Role.WRITE) {
+                rejectUnknown(call.queryNames());
+            }
+            if (isDrop) {
+                rejectBody(call.body());
+            }
+            return new RestCall(call).run(operation);
+        });
+    }
+
+    /** An unknown parameter may be meant to restrict the write, like {@code if_version} or {@code filter}. */
+    private static void rejectUnknown(Set<String> names) {
+        for (String name : names) {
+            if (!PARAMETERS.contains(name)) {
+                throw new ApiException(
+                        400,
+                        "Format error in query parameters: " + Checks.quote(name)
+                                + " is unknown, and a write cannot safely ignore it; expected "
+                                + String.join(", ", PARAMETERS));
+            }
+        }
+    }
+
+    /** A caller that sends ids or a filter to the collection's own path does not mean to drop the collection. */
+    private static void rejectBody(JsonNode body) {
+        boolean isAbsent = body.isMissingNode() || body.isNull();
+        if (!isAbsent && !(body.isObject() && PARAMETERS.containsAll(body.propertyNames()))) {
+            throw ModelException.badRequest("DELETE removes everything that its path names and takes no body; omit the"
+                    + " body, or select points with POST " + POINTS + "/delete or " + POINTS + "/vectors/delete");
+        }
     }
 
     private JsonNode run(Function<RestCall, JsonNode> operation) {

@@ -4,7 +4,7 @@ import io.grape.codecs.Role;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.http.Route;
 import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateCodec;
+import io.grape.model.json.UpdateRequests;
 import io.grape.model.update.Update;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -30,15 +30,14 @@ final class WriteRoutes {
 
     private static Route write(String method, String path, String operation) {
         return RestCall.route(method, RestCall.POINTS + path, Role.WRITE, call -> {
-            Update update = UpdateCodec.decode(operation, call.body());
+            Update update = UpdateRequests.decode(operation, call.body());
             return call.updated(Operations.operationId(Operations.update(call.collection(), update)));
         });
     }
 
     private static JsonNode batch(RestCall call) {
-        List<Update> operations = UpdateCodec.decodeBatch(call.body());
-        return Trees.array(
-                Operations.updateInOrder(call.collection(), operations),
-                result -> call.updated(Operations.operationId(result)));
+        List<Update> operations = UpdateRequests.decodeBatch(call.body());
+        long operationId = Operations.operationId(call.operations().updateBatch(call.collection(), operations));
+        return Trees.array(operations, _ -> call.updated(operationId));
     }
 }

@@ -16,6 +16,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -52,6 +53,17 @@ class GrpcApiTest {
                 assertThat(status.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
                 assertThat(status.getDescription()).contains(rpc.name() + "; ");
             });
+        }
+    }
+
+    @Test
+    void writeWithTwoVariantsOfAOneofIsRejected() {
+        // Some encoders write every variant that is set. A parser keeps the last, here the empty filter.
+        byte[] idsAndFilter = HexFormat.of().parseHex("0a0178" + "1a04" + "0a00" + "1200");
+        try (TextClient client = new TextClient(TestCluster.shared().gateway(0))) {
+            assertThat(client.status(TextClient.rpc("Points/Delete"), idsAndFilter)
+                            .getDescription())
+                    .contains("PointsSelector has several values");
         }
     }
 

@@ -27,7 +27,6 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
-import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
@@ -81,14 +80,7 @@ public final class ComparedCollection {
                 "sparse", VectorSpec.sparse(),
                 "words", VectorSpec.bm25()));
         model.indexes.putAll(indexed ? RandomRequests.FIELDS : Map.of());
-        CollectionSchema schema = CollectionSchema.empty();
-        for (var vector : model.specs.entrySet()) {
-            schema = schema.withVector(vector.getKey(), vector.getValue());
-        }
-        for (var index : model.indexes.entrySet()) {
-            schema = schema.withIndex(index.getKey(), index.getValue());
-        }
-        this.info = client.createCollection(indexed ? "indexed" : "unindexed", schema);
+        this.info = client.createCollection(indexed ? "indexed" : "unindexed", model.schema());
         this.real = client.on(info.name());
         update(
                 List.of(Update.upsert(

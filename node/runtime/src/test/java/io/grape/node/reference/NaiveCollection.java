@@ -9,6 +9,7 @@ import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.FacetRequest;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
@@ -210,5 +211,16 @@ final class NaiveCollection {
         if (!condition) {
             throw new GrapeException(code, "rejected by the model");
         }
+    }
+
+    CollectionSchema schema() {
+        CollectionSchema schema = CollectionSchema.empty();
+        for (var vector : specs.entrySet()) {
+            schema = schema.withVector(vector.getKey(), vector.getValue());
+        }
+        for (var index : indexes.entrySet()) {
+            schema = schema.withIndex(index.getKey(), index.getValue());
+        }
+        return schema;
     }
 }

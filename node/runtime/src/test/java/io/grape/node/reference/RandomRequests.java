@@ -1,6 +1,7 @@
 package io.grape.node.reference;
 
 import io.grape.model.GeoPoint;
+import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -8,12 +9,15 @@ import io.grape.model.Vector;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.model.update.WriteFilters;
+import io.grape.store.text.TextAnalyzer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -194,6 +198,23 @@ final class RandomRequests {
         return oneIn(12) ? Filter.all() : filter(3);
     }
 
+    /** Returns a filter that passes the additional rules for writes. */
+    private Filter writeFilter() {
+        CollectionSchema schema = model.schema();
+        while (true) {
+            Filter filter = filter();
+            try {
+                WriteFilters.check(
+                        Update.delete(Selector.where(filter)),
+                        schema,
+                        (options, text) -> new TextAnalyzer(options).queryTokens(text));
+                return filter;
+            } catch (ModelException tooWide) {
+                // Reads still use such filters.
+            }
+        }
+    }
+
     private Filter filter(int depth) {
         Supplier<Filter> inner = () -> filter(depth - 1);
         return switch (random.nextInt(depth == 0 ? 8 : 0, 22)) {
@@ -265,16 +286,17 @@ final class RandomRequests {
         return switch (random.nextInt(8)) {
             case 0, 1 -> Update.upsert(some(1, 30, () -> point(pick(IDS))));
             case 2 ->
-                new Update.Upsert(some(1, 10, () -> point(pick(IDS))), pick(List.of(Update.Mode.values())), filter());
+                new Update.Upsert(
+                        some(1, 10, () -> point(pick(IDS))), pick(List.of(Update.Mode.values())), writeFilter());
             case 3 -> {
                 String name = pick(model.specs.keySet());
                 yield new Update.UpdateVectors(
-                        some(1, 5, () -> Point.of(likelyId()).vector(name, vector(name))), filter());
+                        some(1, 5, () -> Point.of(likelyId()).vector(name, vector(name))), writeFilter());
             }
             default ->
                 change(
                         oneIn(2)
-                                ? Selector.where(filter())
+                                ? Selector.where(writeFilter())
                                 : Selector.ids(some(1, 4, this::likelyId).stream()
                                         .distinct()
                                         .toList()));

@@ -86,6 +86,7 @@ public final class ErrorMessages {
             case INVALID_EF -> "ef must be between 1 and 4096, or 0 for the default";
             case WRITE_TOO_EXPENSIVE -> "the write would take too much time or heap; divide it into several";
             case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";
+            case FILTER_TOO_WIDE -> "a part of the filter would be ignored; correct it, or list the ids";
             case EMPTY_BATCH -> "the batch must contain at least one point";
             case PAYLOAD_TOO_LARGE -> "a payload exceeds the node's maximum payload size; make it smaller";
             case MALFORMED_REQUEST -> "the request body cannot be decoded; correct its syntax and field types";

@@ -4,13 +4,18 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.model.TextAnalysis;
 import io.grape.model.json.BatchHeap;
 import io.grape.model.json.UpdateBatches;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
-import java.util.BitSet;
+import io.grape.model.update.WriteFilters;
+import io.grape.store.text.TextAnalyzer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Decides whether the operations of an {@code Update} may enter the log. New rules belong here: they bind every client,
@@ -20,9 +25,6 @@ import java.util.List;
  * accepted the envelope. Thread-safe.
  */
 public final class UpdateValidator {
-    /** Enough for an entry of vectors, or for the longest text condition, however many groups share the heap. */
-    private static final long MIN_HEAP_SHARE_BYTES = 32L << 20;
-
     private final long heapBytes;
 
     /** Creates a validator for a node with the given maximum heap. Followers are assumed to have as much. */
@@ -44,20 +46,28 @@ public final class UpdateValidator {
                     ErrorCode.UNKNOWN_COLLECTION, Rejections.unknownCollectionMessage(request.collectionId()));
         }
         UpdateDecoder decoder = request.decode(new UpdateDecoder());
-        byte[] shards = new byte[decoder.shardsLength()];
-        decoder.getShards(shards, 0, shards.length);
+        decoder.skipShards();
         byte[] body = new byte[decoder.operationsLength()];
         decoder.getOperations(body, 0, body.length);
 
         // Half of the heap is divided among this thread and the groups.
-        long shareBytes = Math.max(MIN_HEAP_SHARE_BYTES, heapBytes / 2 / (replicas + 1));
+        long shareBytes = Math.max(BatchHeap.MIN_SHARE_BYTES, heapBytes / 2 / (replicas + 1));
         long decodedBytes = BatchHeap.estimate(body, shareBytes);
         checkHeap(decodedBytes, shareBytes);
         // The request syntax may be stricter than the log's, but the rules must see what apply will see.
         UpdateBatches.decode(body);
         List<Update> operations = LogDecoder.updates(body);
         checkHeap(decodedBytes + UpdateCost.check(operations), shareBytes);
-        checkOperations(operations, BitSet.valueOf(shards), collection, state);
+        checkFilters(operations, collection.schema());
+        DamageCheck.check(operations, collection, state);
+        // Vectors are checked only in apply, so that a retry of an applied update gets its recorded outcome.
+    }
+
+    private static void checkFilters(List<Update> operations, CollectionSchema schema) {
+        Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
+        WriteFilters.Analyzer analyzer = (options, text) ->
+                analyzers.computeIfAbsent(options, TextAnalyzer::new).queryTokens(text);
+        operations.forEach(operation -> WriteFilters.check(operation, schema, analyzer));
     }
 
     private static void checkHeap(long neededBytes, long shareBytes) {
@@ -67,12 +77,5 @@ public final class UpdateValidator {
                     "the update needs at least " + neededBytes + " bytes of heap, but the limit is " + shareBytes
                             + "; send fewer points, ids or values at once, or enlarge the heap of every node");
         }
-    }
-
-    @SuppressWarnings("UnusedVariable")
-    private static void checkOperations(
-            List<Update> operations, BitSet shards, Collection collection, StateMachine state) {
-        DamageCheck.check(operations, collection, state);
-        // The schema is checked only in apply, so that a retry of an applied update gets its recorded outcome.
     }
 }

@@ -1,0 +1,136 @@
+package io.grape.model.json;
+
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.filter.Filter;
+import io.grape.model.update.Update;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Decodes the operations of a new write, and rejects every member that {@link UpdateCodec} would ignore. Such a member
+ * may be a misspelt or misplaced condition, without which the write would change more than the caller meant.
+ *
+ * <p>A null member counts as absent, because Qdrant's clients send null for options that are not set. Committed entries
+ * must not be decoded with this class, whose rules may become stricter. Thread-safe. All methods throw
+ * {@link ModelException} for invalid input.
+ */
+public final class UpdateRequests {
+    /** Qdrant's request parameters, which gRPC and some REST clients put in the body. They select no data. */
+    private static final Set<String> PARAMETERS = Set.of("wait", "ordering", "timeout");
+
+    /** What a read adds to a point, so that its results can be written back. */
+    private static final Set<String> RESULT_MEMBERS = Set.of("version", "score", "order_value");
+
+    private static final Map<String, List<String>> OPERATIONS = Map.of(
+            "upsert", List.of("points", "batch", "update_filter", "update_mode", "if_version"),
+            "update_vectors", List.of("points", "update_filter", "if_version"),
+            "delete", List.of("points", "filter", "if_version"),
+            "set_payload", List.of("points", "filter", "payload", "key", "if_version"),
+            "overwrite_payload", List.of("points", "filter", "payload", "if_version"),
+            "delete_payload", List.of("points", "filter", "keys", "if_version"),
+            "clear_payload", List.of("points", "filter", "if_version"),
+            "delete_vectors", List.of("points", "filter", "vector", "vectors", "if_version"),
+            "increment", List.of("points", "filter", "key", "by", "if_version"),
+            "append", List.of("points", "filter", "key", "values", "if_version"));
+
+    private static final List<String> POINT = List.of("id", "vector", "vectors", "payload");
+
+    /** The objects within a filter whose members {@link FilterCodec} does not check, by the name under which they occur. */
+    private static final Map<String, List<String>> FILTER_OBJECTS = Map.ofEntries(
+            Map.entry("min_should", List.of("conditions", "min_count")),
+            Map.entry("nested", List.of("key", "filter")),
+            Map.entry("slice", List.of("total", "index")),
+            Map.entry("is_empty", List.of("key")),
+            Map.entry("is_null", List.of("key")),
+            Map.entry("match", List.of("value", "any", "except", "prefix", "text", "text_any", "phrase")),
+            Map.entry("geo_radius", List.of("center", "radius")),
+            Map.entry("geo_bounding_box", List.of("top_left", "bottom_right")),
+            Map.entry("geo_polygon", List.of("exterior", "interiors")),
+            Map.entry("exterior", List.of("points")),
+            Map.entry("interiors", List.of("points")));
+
+    private UpdateRequests() {}
+
+    /** Decodes an object whose one member names the operation. */
+    public static Update decode(JsonNode tree) {
+        return operation(Input.of(tree));
+    }
+
+    /** Decodes the body of the named operation, such as {@code set_payload}. */
+    public static Update decode(String operation, JsonNode body) {
+        return decode(Trees.object(operation, body));
+    }
+
+    /** Decodes {@code {operations: [...]}}. */
+    public static List<Update> decodeBatch(JsonNode tree) {
+        Input in = Input.request(tree);
+        checkMembers(in, List.of("operations"), PARAMETERS);
+        return in.get("operations").list(UpdateRequests::operation);
+    }
+
+    /** Decodes a filter on its own. Unlike {@link FilterCodec#decode}, it does not take null for every point. */
+    public static Filter decodeFilter(JsonNode tree) {
+        Input in = Input.of(tree);
+        in.require(in.isPresent(), "a filter; {} matches all points");
+        Filter filter = FilterCodec.filter(in);
+        checkFilter("filter", in);
+        return filter;
+    }
+
+    private static Update operation(Input tagged) {
+        // Decoding comes first, so that the checks can rely on the types.
+        Update update = UpdateCodec.update(tagged);
+        OPERATIONS.forEach((operation, members) -> {
+            if (tagged.has(operation)) {
+                checkMembers(tagged, List.of(operation), PARAMETERS);
+                checkBody(tagged.get(operation), members);
+            }
+        });
+        return update;
+    }
+
+    private static void checkBody(Input body, List<String> members) {
+        checkMembers(body, members, PARAMETERS);
+        // No Qdrant client knows this member, so null is a version that the caller failed to obtain.
+        Input version = body.get("if_version");
+        version.require(!version.node().isNull(), "a version; omit it to write unconditionally");
+
+        checkFilter("filter", body.get("filter"));
+        checkFilter("filter", body.get("update_filter"));
+        checkMembers(body.get("batch"), List.of("ids", "vectors", "payloads"), Set.of());
+        Input points = body.get("points");
+        for (int i = 0; i < points.node().size(); i++) {
+            checkMembers(points.element(i), POINT, RESULT_MEMBERS);
+        }
+    }
+
+    private static void checkFilter(String name, Input in) {
+        if (in.node().isArray()) {
+            for (int i = 0; i < in.node().size(); i++) {
+                checkFilter(name, in.element(i));
+            }
+            return;
+        }
+        List<String> members = FILTER_OBJECTS.get(name);
+        if (members != null) {
+            checkMembers(in, members, Set.of());
+        }
+        in.node().propertyNames().forEach(member -> checkFilter(member, in.get(member)));
+    }
+
+    /** Does nothing unless the value is an object. */
+    private static void checkMembers(Input in, List<String> expected, Set<String> harmless) {
+        for (String name : in.node().propertyNames()) {
+            if (in.has(name) && !expected.contains(name) && !harmless.contains(name)) {
+                throw ModelException.malformed(in + " has the unknown member " + Checks.quote(name)
+                        + ", which a write cannot safely ignore; expected " + String.join(", ", expected));
+            }
+        }
+        if (in.has("vector") && in.has("vectors")) {
+            throw ModelException.malformed(in + " has both vector and vectors, which are synonyms; remove one");
+        }
+    }
+}
