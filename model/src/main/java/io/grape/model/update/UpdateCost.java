@@ -129,13 +129,26 @@ public final class UpdateCost {
     /** Has no default case, so that a new condition must be given a cost. */
     private static long ownScans(Filter filter) {
         return switch (filter) {
-            case Filter.And _, Filter.Or _, Filter.AtLeast _, Filter.Not _ -> 0;
-            case Filter.HasId _, Filter.HasVector _, Filter.Slice _ -> 0;
-            case Filter.Match _, Filter.MatchAny _, Filter.Range _, Filter.ValuesCount _, Filter.IsEmpty _ -> 0;
+            case Filter.And and -> 0;
+            case Filter.Or or -> 0;
+            case Filter.AtLeast atLeast -> 0;
+            case Filter.Not not -> 0;
+            case Filter.HasId hasId -> 0;
+            case Filter.HasVector hasVector -> 0;
+            case Filter.Slice slice -> 0;
+            case Filter.Match match -> 0;
+            case Filter.MatchAny matchAny -> 0;
+            case Filter.Range range -> 0;
+            case Filter.ValuesCount valuesCount -> 0;
+            case Filter.IsEmpty isEmpty -> 0;
             case Filter.IsNull isNull -> isNull.inArrays() ? 1 : 0;
-            case Filter.MatchExcept _, Filter.MatchPrefix _, Filter.Nested _, Filter.GeoBox _, Filter.GeoRadius _ -> 1;
+            case Filter.MatchExcept matchExcept -> 1;
+            case Filter.MatchPrefix matchPrefix -> 1;
+            case Filter.Nested nested -> 1;
+            case Filter.GeoBox geoBox -> 1;
+            case Filter.GeoRadius geoRadius -> 1;
             case Filter.GeoPolygon polygon -> Math.ceilDiv(GeoCost.testsPerLocation(polygon), GEO_TESTS_PER_SCAN);
-            case Filter.DatetimeRange _ -> DATETIME_SCANS;
+            case Filter.DatetimeRange datetimeRange -> DATETIME_SCANS;
             // A phrase of prefixes may compare each stored token with each of its words.
             case Filter.MatchText text ->
                 TEXT_SCANS + (text.mode() == Filter.TextMode.PHRASE ? countWords(text.text()) : 0);
