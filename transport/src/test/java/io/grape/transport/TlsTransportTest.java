@@ -71,6 +71,15 @@ class TlsTransportTest {
                 .allMatch(text -> proxy.capture().contains(text) != isEncrypted);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void probeFindsARunningNodeWithoutCredentials(boolean isEncrypted) {
+        assertThat(PeerProbe.isAnswering(endpoint)).isFalse();
+        NodeTransport node = node(endpoint, isEncrypted ? files : null);
+
+        run(node, node, () -> PeerProbe.isAnswering(endpoint));
+    }
+
     @Test
     void alteredOrReplayedRecordEndsTheConnection() throws IOException {
         NodeTransport node = node(endpoint, files);

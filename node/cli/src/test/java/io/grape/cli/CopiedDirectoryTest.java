@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,15 @@ class CopiedDirectoryTest {
                     .hasMessageContaining("is the endpoint of node 1");
             assertThatThrownBy(() -> serve("copy", portOf(first) + " --moved-from " + first))
                     .hasMessageContaining("still configured");
+
+            serve("a", portOf(first));
+            assertThatThrownBy(() -> serve("copy", newPort() + " --moved-from " + first))
+                    .hasMessageContaining("still running at " + first);
+            assertThat(directory.resolve("copy/node.endpoint"))
+                    .hasSameBinaryContentAs(directory.resolve("a/node.endpoint"));
+            stop("a");
+            IoUtil.delete(directory.resolve("copy").toFile(), false);
+            copy("a", "copy");
 
             // Both nodes are needed for a quorum, so each write shows that the moved one takes part.
             String moved = serve("copy", newPort() + " --moved-from " + first);

@@ -17,6 +17,7 @@ import io.grape.store.group.HostedGroups;
 import io.grape.store.state.StateCodec;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.Peer;
+import io.grape.transport.PeerProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,6 +127,12 @@ public final class EndpointGuard {
             if (peer.endpoint().equals(to)) {
                 throw refusal(to + " is the endpoint of node " + peer.nodeId() + "; choose another one");
             }
+        }
+        // The move would stop the member for good, and a copy that lacks its latest entries may never vote.
+        if (cluster.nodes().size() > 1 && PeerProbe.isAnswering(from)) {
+            throw refusal("a node is still running at " + from + ", so " + directory
+                    + " may be an outdated copy. Stop that node, and move the member with the directory that it used last."
+                    + COPY_HINT);
         }
         new EndpointRecord(config.nodeId(), to, nextMove(cluster), false).write(directory);
     }
