@@ -2,6 +2,7 @@ package io.grape.cli;
 
 import static io.grape.model.filter.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
 import io.grape.cluster.recovery.ClusterRecovery;
@@ -22,6 +23,7 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.node.DataDirectory;
 import io.grape.node.EmbeddedGrape;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -236,6 +239,36 @@ class FileDamageScenario {
         IoUtil.delete(data.resolve("checkpoints").toFile(), false);
 
         assertThat(recoverAndCheck(data, "no manifests")).isEqualTo(expected);
+    }
+
+    @Test
+    void storesWithoutJournalAndCheckpointsAreNotTakenForANewNode() throws IOException {
+        Path data = copyOf("stopped");
+        IoUtil.delete(data.resolve("checkpoints").toFile(), false);
+        IoUtil.delete(data.resolve("journal").toFile(), false);
+        Map<Path, Integer> before = contents(data);
+
+        assertThatThrownBy(() -> start(data).close()).hasMessageContainingAll("holds points", "grape recover");
+        assertThat(contents(data)).isEqualTo(before);
+    }
+
+    @Test
+    void failedRecoveryLeavesADirectoryThatNoNodeStartsOnAndCanBeRetried() throws IOException {
+        Path data = copyOf("crashed");
+        // Listing this file fails after group 1 has been copied.
+        Path obstacle = Files.createFile(
+                Files.createDirectory(data.resolve("checkpoints/2")).resolve("discarded"));
+
+        assertThatThrownBy(() -> ClusterRecovery.recover(data, DataDirectory.origin(data), recovered(), 0))
+                .hasMessageContaining("retry with an empty target");
+        assertThat(files(recovered(), Kind.ROWS.pattern)).isNotEmpty();
+        assertThatThrownBy(() -> start(recovered()).close()).hasMessageContaining("incomplete copy: delete it");
+        assertThatThrownBy(() -> ClusterRecovery.recover(recovered(), Optional.empty(), directory.resolve("other"), 0))
+                .hasMessageContaining("incomplete copy");
+
+        IoUtil.delete(obstacle.getParent().toFile(), false);
+        IoUtil.delete(recovered().toFile(), false);
+        assertThat(recoverAndCheck(data, "retry")).isEqualTo(expected);
     }
 
     /** Checks that the report admits every difference from the expected points, and returns the recovered ones. */

@@ -12,6 +12,7 @@ import io.grape.shards.ShardTable;
 import io.grape.store.checkpoint.StoredCheckpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -144,6 +145,7 @@ public final class DataDirectory implements AutoCloseable {
             try {
                 StoredCheckpoints.requireFinished(path);
                 checkIdentityNotLost(path);
+                checkStoresNotOrphaned(path);
                 Identity identity = nextIdentity(path, nodeId, clusterParams, isRejoining);
                 if (isJournalLost(path)) {
                     identity = setJournalAside(path, nodeId, identity);
@@ -221,6 +223,35 @@ public final class DataDirectory implements AutoCloseable {
                         identityFile(path)
                                 + " is missing; restore the file, or move the directory aside and rebuild the node from its peers");
             }
+        }
+    }
+
+    /** A group with neither a log nor a checkpoint looks new, so it would start empty and delete its stores. */
+    private static void checkStoresNotOrphaned(Path path) throws IOException {
+        Path collections = path.resolve("collections");
+        if (hasEntries(path.resolve(JOURNAL)) || !Files.isDirectory(collections)) {
+            return;
+        }
+        try (DirectoryStream<Path> groups = Files.newDirectoryStream(collections, Files::isDirectory)) {
+            for (Path stores : groups) {
+                Path checkpoints = path.resolve("checkpoints").resolve(stores.getFileName());
+                if (!Files.exists(checkpoints) && hasEntries(stores)) {
+                    throw new GrapeException(
+                            ErrorCode.DATA_CORRUPT,
+                            stores + " holds points, but the journal and " + checkpoints
+                                    + " are missing; restore them, or move the directory aside and rebuild the node"
+                                    + " from its peers or a backup");
+                }
+            }
+        }
+    }
+
+    private static boolean hasEntries(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.findAny().isPresent();
         }
     }
 
