@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.concurrent.CountDownLatch;
@@ -43,6 +44,15 @@ final class FatalHandler implements ErrorHandler {
         Throwable failure = thrown instanceof AgentTerminationException && cause != null ? cause : thrown;
         if (diskFullClassifier.isDiskFull(failure)) {
             failure = diskFullClassifier.toFault(ErrorCode.STORAGE_FULL, failure);
+        } else if (isMappingFault(failure)) {
+            failure = new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.IO_FAILURE,
+                    "a memory-mapped file was truncated or cannot be accessed. Check the disk containing "
+                            + diskFullClassifier.directory()
+                            + " and the free space in the Aeron directory, then restart the node. If the error recurs and"
+                            + " no other node has the data, salvage it with 'grape recover'",
+                    failure);
         }
         if (firstFailure.compareAndSet(null, failure)) {
             String code = failure instanceof GrapeException grapeException
@@ -52,6 +62,12 @@ final class FatalHandler implements ErrorHandler {
         }
         stopped.countDown();
         return failure;
+    }
+
+    /** The JVM reports SIGBUS in this form, without the file. */
+    private static boolean isMappingFault(Throwable failure) {
+        return failure instanceof InternalError
+                && String.valueOf(failure.getMessage()).contains("unsafe memory access");
     }
 
     /** Returns the first failure, or null if there was none. */

@@ -42,7 +42,14 @@ class FatalHandlerTest {
         Throwable bug = new IllegalStateException();
 
         assertThat(reportedFailure(bug, 0)).isSameAs(bug);
-        assertThat(reportedFailure(mmapFault, AMPLE_FREE_BYTES)).isSameAs(mmapFault);
+    }
+
+    @Test
+    void faultOnAMappedFileIsAnIoFailureWithARemedy() {
+        assertThat(reportedFailure(mmapFault, AMPLE_FREE_BYTES))
+                .hasMessageContainingAll("/data", "grape recover")
+                .isInstanceOfSatisfying(
+                        GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.IO_FAILURE));
     }
 
     private static Throwable reportedFailure(Throwable failure, long freeBytes) {
