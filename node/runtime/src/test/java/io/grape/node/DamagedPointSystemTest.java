@@ -213,7 +213,7 @@ class DamagedPointSystemTest {
         members.add(new MemberConfig(1, TestNodes.freeEndpoints(1).getFirst(), true));
         client.admin().addNode(1, members.getLast().endpoint());
         try (GrapeNode joiner = launch(1)) {
-            Wait.until("the transfer to find the damage", () -> health().contains("has damaged points: 7;"));
+            Wait.until("the transfer to find the damage", () -> health().contains("has damaged points with ids 7;"));
             assertContained(points, Value.DENSE);
             assertThat(joiner.checkpointCounters(GROUP).installed()).isZero();
             points.upsert(point(DAMAGED));

@@ -56,7 +56,7 @@ public final class DamagedPoints {
                 .limit(MAX_LISTED_POINTS)
                 .map(damage -> idOf(damage).toString())
                 .collect(Collectors.joining(", "));
-        return "collection '" + collection.name() + "' has damaged points: " + ids
+        return "collection '" + collection.name() + "' has damaged points with ids " + ids
                 + (points.size() > MAX_LISTED_POINTS ? " and more" : "")
                 + "; overwrite or delete them by id, or use 'grape recover'";
     }
