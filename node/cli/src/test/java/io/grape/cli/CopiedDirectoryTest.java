@@ -51,6 +51,7 @@ class CopiedDirectoryTest {
             awaitReplicas(client, "b");
             stop("a");
             copy("a", "copy");
+            copy("a", "spare");
 
             assertThatThrownBy(() -> serve("copy", newPort())).hasMessageContaining("--moved-from " + first);
             assertThat(directory.resolve("copy/node.identity"))
@@ -76,6 +77,11 @@ class CopiedDirectoryTest {
             RecoveryFixture.upsertPoints(client, 20);
             assertThat(client.memberEndpoints()).containsEntry(0, moved);
 
+            restartUntilFollower("copy");
+            serve("spare", portOf(first));
+            assertStops("spare", "has moved to " + moved);
+            // The obsolete directory does not know the endpoint of a leader that has its own node id.
+            restartUntilFollower("b");
             serve("a", portOf(first));
             assertStops("a", "has moved to " + moved);
             assertThatThrownBy(() -> serve("a", portOf(first))).hasMessageContaining("is obsolete");
@@ -151,6 +157,19 @@ class CopiedDirectoryTest {
         try (GrapeClient client = connect("0")) {
             awaitReplicas(client, "c");
         }
+    }
+
+    private void restartUntilFollower(String name) {
+        NodeConfig config = running.get(name).config();
+        Wait.until(name + " to follow", () -> {
+            int leader = running.get(name).leaderNodeId();
+            if (leader == config.nodeId()) {
+                stop(name);
+                serve(name, portOf(config.endpoint()));
+                return false;
+            }
+            return leader >= 0;
+        });
     }
 
     private void assertStops(String name, String message) {

@@ -203,10 +203,19 @@ public final class EndpointAnnouncer {
                 LOG.info("Member moved: node={} endpoint={}", nodeId, endpoint);
             }
             proposeIfLeader(encode(nodeId, moves, endpoint.getBytes(StandardCharsets.UTF_8)));
-        } else if (registeredMoves > 0 && isCurrent && metadata.status().isLeader()) {
+        } else if (registeredMoves > 0 && isCurrent && mayCorrect(nodeId, moves < registeredMoves)) {
             String registered = registry.nodes().getOrDefault(nodeId, "");
             sendTo(endpoint, encode(nodeId, registeredMoves, registered.getBytes(StandardCharsets.UTF_8)));
         }
+    }
+
+    /**
+     * Returns whether this node may tell the sender that it is obsolete. A follower's registry may be out of date, so that
+     * is left to the leader, unless the moved member itself leads: its old directory cannot reach it.
+     */
+    private boolean mayCorrect(int senderId, boolean hasMissedAMove) {
+        return metadata.status().isLeader()
+                || (hasMissedAMove && metadata.status().leaderNodeId() == senderId);
     }
 
     private void proposeIfLeader(int length) {
