@@ -3,6 +3,7 @@ package io.grape.benchmarks.micro;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.grape.platform.testing.Wait;
 import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -69,8 +70,8 @@ class AllocationGateTest {
         graph.ef = 16;
         graph.setUp();
         try {
-            assertAllocatesAtMost(graph::graphSearch, ALLOWED_BYTES);
-            assertAllocatesAtMost(graph::graphSearchWithRowFilter, ALLOWED_BYTES);
+            awaitNoAllocation(graph::graphSearch);
+            awaitNoAllocation(graph::graphSearchWithRowFilter);
             assertAllocatesAtMost(graph::add, ALLOWED_BYTES);
         } finally {
             graph.tearDown();
@@ -151,6 +152,15 @@ class AllocationGateTest {
                     return retained.length;
                 }))
                 .isGreaterThan(16);
+    }
+
+    /** SIMD code allocates until C2 has compiled it in the background, which no number of warm-up calls ensures. */
+    private static void awaitNoAllocation(LongSupplier operation) {
+        Wait.until("a measurement without allocation", () -> {
+            double bytes = bytesPerOperation(operation);
+            System.out.println("Bytes per operation: " + bytes);
+            return bytes <= ALLOWED_BYTES;
+        });
     }
 
     private static void assertAllocatesAtMost(LongSupplier operation, double maxBytes) {
