@@ -216,9 +216,7 @@ final class RaftState {
     boolean mayCampaign() {
         int localNodeId = config.nodeId();
         // No other replica can lead, and without a leader clients would time out instead of learning of the failure.
-        boolean isOnlyVoter = membership().incomingCount() == 1
-                && !membership().isJoint()
-                && membership().isVoter(localNodeId);
+        boolean isOnlyVoter = hasSoleVoter() && membership().isVoter(localNodeId);
         return (!hasResigned || isOnlyVoter)
                 && incarnations.mayParticipate()
                 && rules.mayCampaign(membership().isVoter(localNodeId)
