@@ -127,6 +127,7 @@ class JoiningNodeSystemTest {
 
     /** The first node's configuration does not list the nodes that joined later. */
     @Test
+    @Tag("slow")
     void initialNodeIsRepairedFromNodesThatJoinedLater() throws IOException {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));

@@ -91,7 +91,7 @@ class MultipleGroupsTest {
         }
         assertThatThrownBy(() -> launch(4).close())
                 .hasMessageContaining("64 shards and 3 groups, but the configuration has 64 and 4");
-        try (GrapeNode node = launch(3);
+        try (GrapeNode _ = launch(3);
                 GrapeClient client = connect()) {
             assertAllPoints(client, Consistency.LINEARIZABLE);
             client.dropCollection("points");

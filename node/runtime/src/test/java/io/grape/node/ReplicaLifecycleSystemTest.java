@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class ReplicaLifecycleSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyCopyIsNotDiscardedWhileItsMoveIsPending() throws IOException {
         try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
@@ -87,6 +89,7 @@ class ReplicaLifecycleSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void corruptJournalWithTheOnlyCopyIsRebuiltIfCheckpointsCoverIt() throws IOException {
         try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
@@ -110,6 +113,7 @@ class ReplicaLifecycleSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void corruptLastEntryOfTheOnlyCopyIsNotSilentlyDropped() throws IOException {
         try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {

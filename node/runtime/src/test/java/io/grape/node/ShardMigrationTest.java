@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Migrates shards between the groups of one node during writes and searches, then verifies the data before and after
  * a restart.
  */
+@Tag("slow")
 class ShardMigrationTest {
     private static final int SHARDS = 8;
     private static final int POINTS = 400;

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class SnapshotSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void snapshotCarriesGraphAndPayloadIndex() throws IOException {
         nodes.setIndex(new IndexSettings(true, 256, 64, 2, IndexSettings.BacklogLimits.DEFAULT));
         nodes.startAll();

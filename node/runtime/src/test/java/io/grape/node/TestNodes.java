@@ -111,7 +111,7 @@ final class TestNodes implements AutoCloseable {
                 directoryOf(nodeId),
                 SyncPolicy.FORCE,
                 // A long election timeout keeps the leader stable on a busy machine. A single node has no rival.
-                members.size() == 1 ? NodeTiming.defaults() : new NodeTiming(100, 2_000, 10),
+                members.size() == 1 ? NodeTiming.defaults() : new NodeTiming(100, 1_000, 10),
                 new JournalSettings(16, 1, checkpoints),
                 AeronSettings.embedded(),
                 limits,

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ThreadAffinityTest {
-
     @TempDir
     private Path directory;
 
@@ -38,7 +37,7 @@ class ThreadAffinityTest {
             Wait.until("a leader", () -> node.leaderNodeId() == 0);
             Wait.until(
                     "only the configured threads to be pinned",
-                    () -> boundTo(last).equals(List.of("grape-sync-0", "pipeline"))
+                    () -> boundTo(last).equals(List.of("pipeline", "sync"))
                             && boundTo(first).equals(List.of("apply", "query")));
         }
     }

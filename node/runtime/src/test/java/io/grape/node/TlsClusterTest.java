@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class TlsClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void followerInstallsSnapshotThatExceedsTheSendWindow() {
         var security = new SecuritySettings(null, 10, DevelopmentCa.issue(directory, "node", List.of("localhost")));
         try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256))) {
