@@ -2,6 +2,7 @@ package io.grape.model.update;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
+import io.grape.model.GeoPoint;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
@@ -110,8 +111,23 @@ public final class WriteFilters {
             case Filter.GeoBox box
             when isNegated && isEmpty(box) ->
                 throw tooWide(field, "excludes a box without area", "put top_left north-west of bottom_right");
+            case Filter.GeoPolygon polygon
+            when isNegated && isOnOneLine(polygon.exterior()) ->
+                throw tooWide(field, "excludes a polygon without area", "give three vertices that are not on one line");
             default -> {}
         }
+    }
+
+    private static boolean isOnOneLine(List<GeoPoint> ring) {
+        GeoPoint first = ring.getFirst();
+        GeoPoint second = ring.stream()
+                .filter(vertex -> !vertex.equals(first))
+                .findFirst()
+                .orElse(first);
+        double north = second.lat() - first.lat();
+        double east = second.lon() - first.lon();
+        return ring.stream()
+                .allMatch(vertex -> (vertex.lat() - first.lat()) * east == (vertex.lon() - first.lon()) * north);
     }
 
     private static boolean isEmpty(Filter.GeoBox box) {

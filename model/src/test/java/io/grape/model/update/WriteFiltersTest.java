@@ -47,6 +47,7 @@ class WriteFiltersTest {
                 "has_vector('absent')",
                 "nested(a, has_id(1))",
                 "g within circle((0, 0), 0)",
+                "g within polygon((0, 0), (1, 1), (2, 2))",
                 "g within box((1, 0), (0, 0))"
             })
     void conditionThatMatchesTooLittleIsRejectedOnlyWhenNegated(String expression) {
