@@ -9,8 +9,10 @@ import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.filter.GeoCost;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Limits what applying a batch may cost, judging only by its operations. The client and the leader check this before the
@@ -120,8 +122,15 @@ public final class UpdateCost {
         heapBytes += compiledBytes(filter);
         boolean isRepeated = isNested || (filter instanceof Filter.OnField field && visitsEveryElement(field.path()));
         long scans = Math.max(isRepeated ? 1 : 0, ownScans(filter));
+        // Replicas merge alternative equalities of one type and path into one set lookup.
+        Set<String> lookups = new HashSet<>();
         for (Filter child : children(filter)) {
-            scans += scans(child, isNested || filter instanceof Filter.Nested);
+            long childScans = scans(child, isNested || filter instanceof Filter.Nested);
+            boolean isMerged = filter instanceof Filter.Or
+                    && child instanceof Filter.Match match
+                    && !(match.value() instanceof Boolean)
+                    && !lookups.add(match.value().getClass() + " " + match.path());
+            scans += isMerged ? 0 : childScans;
         }
         return scans;
     }

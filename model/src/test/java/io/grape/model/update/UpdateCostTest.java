@@ -19,6 +19,8 @@ class UpdateCostTest {
             a contains phrase 'x-y z'                       | 11
             not a starts with 'x' or a except (1)           | 2
             at_least(1, a[].b = 1, a[0].b = 1, a is null)   | 1
+            a[].b = 1 or a[].b = 2 or a[].c = 1             | 2
+            a[].b = 1 and a[].b = 2                         | 2
             nested(a, b = 1 and c > 2)                      | 4
             a > '2024-05-17'                                | 4
             a within polygon((0, 0), (0, 5), (5, 0))        | 1

@@ -85,7 +85,7 @@ class PoisonWritesTest {
 
         assertThat(List.of(
                         deleteAny(33, _ -> text),
-                        deleteAny(257, i -> field("a[].b").eq(i)),
+                        deleteAny(257, i -> field("a[].b").gt(i)),
                         deleteAny(257, _ -> Filter.not(field("a").startsWith("x"))),
                         deleteAny(129, i -> field("a").nested(field("b").eq(i))),
                         deleteAny(65, _ -> field("a").gt(Instant.EPOCH)),
