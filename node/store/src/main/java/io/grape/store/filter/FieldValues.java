@@ -58,7 +58,7 @@ public final class FieldValues {
     }
 
     /** Returns the String, Long or Boolean that a value equals in a match condition, or null if there is none. */
-    static @Nullable Object equalityKey(JsonNode value) {
+    public static @Nullable Object equalityKey(JsonNode value) {
         if (value.isString()) {
             return value.stringValue();
         }

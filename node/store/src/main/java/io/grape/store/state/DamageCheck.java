@@ -130,10 +130,11 @@ final class DamageCheck {
             return;
         }
         PointDraft draft = new PointDraft(id, view, row, Long.MAX_VALUE, scratch);
-        for (CompiledBatch.Step step : batch.steps(id)) {
+        Iterator<CompiledBatch.Step> steps = batch.steps(draft);
+        while (steps.hasNext()) {
             long excessBefore = RewriteBudget.excessBytes(draft);
             try {
-                var _ = step.action().apply(draft);
+                var _ = steps.next().action().apply(draft);
             } catch (GrapeException rejection) {
                 // Apply reaches the same rejection without reading any more, and records it for retries.
                 return;

@@ -147,7 +147,7 @@ final class UpdateTask implements EntryTask {
         if (budget.isEnforced() || precedesError(id)) {
             long version = state.commands().versionOf(collection.id(), id.high(), id.low(), index);
             draft = new PointDraft(id, view, row, version, scratch);
-            steps = batch.steps(id).iterator();
+            steps = batch.steps(draft);
         }
     }
 

@@ -15,13 +15,18 @@ import io.grape.model.update.Updates;
 import io.grape.store.filter.CompiledFilter;
 import io.grape.store.text.Bm25Embedder;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -59,7 +64,9 @@ public final class CompiledBatch {
     private final int featureVersion;
     private final Function<Filter, CompiledFilter> compiler;
     private final Map<PointId, List<Step>> listedSteps = new LinkedHashMap<>();
-    private final List<Step> filterSteps = new ArrayList<>();
+    private final NavigableMap<Integer, Step> filterSteps = new TreeMap<>();
+    private final NavigableMap<Integer, Filter> selectors = new TreeMap<>();
+    private final SelectorIndex selectorIndex;
     private final List<Filter> filters = new ArrayList<>();
     private final IdentityHashMap<ObjectNode, byte[]> storedPayloads = new IdentityHashMap<>();
     private final IdentityHashMap<Vector.Text, Vector> embeddings = new IdentityHashMap<>();
@@ -78,6 +85,7 @@ public final class CompiledBatch {
             Updates.checkVectors(operations.get(order), schema);
             add(order, operations.get(order));
         }
+        selectorIndex = new SelectorIndex(selectors);
     }
 
     /** Returns the ids that the operations list, in order of first mention. */
@@ -90,16 +98,74 @@ public final class CompiledBatch {
         return filters;
     }
 
-    /** Returns the steps to run on a point, in order. */
-    public List<Step> steps(PointId id) {
-        List<Step> listed = listedSteps.get(id);
-        if (listed == null) {
-            return filterSteps;
+    /** Returns the steps to run on a point, in order. Run each before asking for the next, which depends on its result. */
+    public Iterator<Step> steps(PointDraft point) {
+        return new StepIterator(point);
+    }
+
+    /** Merges the steps that list a point with those whose filters may match it. */
+    private final class StepIterator implements Iterator<Step> {
+        private final PointDraft point;
+        private final List<Step> listed;
+        private int listedPosition;
+        private int lastOrder = -1;
+        private @Nullable Step next;
+        private List<NavigableSet<Integer>> candidates = List.of();
+
+        /** Every change of the payload, including a delete, increases {@link PointDraft#rewrittenBytes}. */
+        private long rewrittenBytesAtLookup = -1;
+
+        StepIterator(PointDraft point) {
+            this.point = point;
+            listed = listedSteps.getOrDefault(point.id(), List.of());
         }
-        List<Step> steps = new ArrayList<>(listed);
-        steps.addAll(filterSteps);
-        steps.sort(Comparator.comparingInt(Step::order));
-        return steps;
+
+        @Override
+        public boolean hasNext() {
+            if (next == null) {
+                next = advance();
+            }
+            return next != null;
+        }
+
+        @Override
+        public Step next() {
+            Step step = next != null ? next : advance();
+            if (step == null) {
+                throw new NoSuchElementException();
+            }
+            next = null;
+            lastOrder = step.order();
+            return step;
+        }
+
+        private @Nullable Step advance() {
+            if (listedPosition == listed.size()) {
+                return filterStepBefore(Integer.MAX_VALUE);
+            }
+            Step earlier = filterStepBefore(listed.get(listedPosition).order());
+            return earlier != null ? earlier : listed.get(listedPosition++);
+        }
+
+        private @Nullable Step filterStepBefore(int limit) {
+            // A lookup reads the payload, which must not precede the overwriting of a damaged point.
+            Integer following = filterSteps.higherKey(lastOrder);
+            if (following == null || following >= limit) {
+                return null;
+            }
+            if (rewrittenBytesAtLookup != point.rewrittenBytes()) {
+                rewrittenBytesAtLookup = point.rewrittenBytes();
+                candidates = selectorIndex.candidates(point);
+            }
+            int first = limit;
+            for (NavigableSet<Integer> orders : candidates) {
+                Integer order = orders.higher(lastOrder);
+                if (order != null) {
+                    first = Math.min(first, order);
+                }
+            }
+            return first < limit ? filterSteps.get(first) : null;
+        }
     }
 
     private void add(int order, Update operation) {
@@ -127,8 +193,12 @@ public final class CompiledBatch {
                     case Selector.Where(Filter filter) -> {
                         CompiledFilter compiled = compiler.apply(filter);
                         filters.add(compiled.agreesWithIndexes() ? filter : Filter.all());
-                        filterSteps.add(new Step(
-                                order, draft -> draft.matches(compiled) ? change(draft, selecting) : Outcome.SKIPPED));
+                        selectors.put(order, filter);
+                        filterSteps.put(
+                                order,
+                                new Step(
+                                        order,
+                                        draft -> draft.matches(compiled) ? change(draft, selecting) : Outcome.SKIPPED));
                     }
                 }
             }

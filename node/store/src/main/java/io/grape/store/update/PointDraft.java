@@ -179,7 +179,7 @@ public final class PointDraft {
                 : keepsStoredVectors && view.hasVector(row, columnId);
     }
 
-    private ObjectNode payload() {
+    ObjectNode payload() {
         if (payloadTree == null) {
             payloadTree = Payloads.parse(payloadBytes());
         }
