@@ -191,15 +191,23 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns what the identity file says about a directory, if it or its copy is intact. Modifies nothing. */
+    /**
+     * Returns what the identity file says about a directory, if it or its copy is intact. Modifies nothing.
+     *
+     * @throws GrapeException with DATA_FORMAT_UNSUPPORTED, because files of another format would look damaged
+     */
     public static Optional<ClusterRecovery.Origin> origin(Path path) {
         Path file = identityFile(path);
         try {
             Map<String, String> identity = readIdentity(file);
+            checkFormat(path, parseLong(file, identity, "format"));
             return Optional.of(new ClusterRecovery.Origin(
                     (int) parseLong(file, identity, "node"), (int) parseLong(file, identity, "shards"), (int)
                             parseLong(file, identity, "groups")));
         } catch (IOException | GrapeException unusable) {
+            if (unusable instanceof GrapeException rejection && rejection.code() == ErrorCode.DATA_FORMAT_UNSUPPORTED) {
+                throw rejection;
+            }
             return Optional.empty();
         }
     }
@@ -272,21 +280,7 @@ public final class DataDirectory implements AutoCloseable {
         boolean predatesExposureCheck = false;
         if (Files.exists(file)) {
             Map<String, String> identity = readIdentity(file);
-            long format = parseLong(file, identity, "format");
-            if (format > FORMAT) {
-                throw new GrapeException(
-                        ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + " has format version " + format + ", but this release supports up to " + FORMAT
-                                + ": upgrade Grape, or use a different data directory");
-            }
-            if (format < FORMAT) {
-                throw new GrapeException(
-                        ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + " has the obsolete format " + format + ", but this release requires format "
-                                + FORMAT
-                                + ": ingest the points again into an empty directory, or keep using the older release."
-                                + " No data was modified");
-            }
+            checkFormat(path, parseLong(file, identity, "format"));
             long owner = parseLong(file, identity, "node");
             if (owner != nodeId) {
                 throw new GrapeException(
@@ -317,6 +311,23 @@ public final class DataDirectory implements AutoCloseable {
                 hasRejoined,
                 storageId == 0,
                 predatesExposureCheck);
+    }
+
+    private static void checkFormat(Path path, long format) {
+        if (format > FORMAT) {
+            throw new GrapeException(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                    path + " has format version " + format + ", but this release supports up to " + FORMAT
+                            + ": upgrade Grape, or use a different data directory");
+        }
+        if (format < FORMAT) {
+            throw new GrapeException(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                    path + " has the obsolete format " + format + ", but this release requires format "
+                            + FORMAT
+                            + ": ingest the points again into an empty directory, or keep using the older release."
+                            + " No data was modified");
+        }
     }
 
     /** Writes both files before the identity is used, so either of them covers every incarnation that peers have seen. */

@@ -141,6 +141,7 @@ class DataDirectoryTest {
     void rejectsNewerFormat() throws Exception {
         Files.writeString(directory.resolve("node.identity"), "format=6\nnode=1\nincarnation=9\n");
         assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "format version 6, but this release supports up to 5");
+        assertThatThrownBy(() -> DataDirectory.origin(directory)).hasMessageContaining("format version 6");
     }
 
     @Test
