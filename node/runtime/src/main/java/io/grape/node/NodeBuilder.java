@@ -423,7 +423,8 @@ final class NodeBuilder {
                         + disk.describeShortage(journals.getLast().config().segmentBytes()),
                 new ForegroundLatency(telemetry.requests()),
                 threads::withRole,
-                threads.startExecutor("admission", admissionCycles));
+                threads.startExecutor("admission", admissionCycles),
+                telemetry.budget().disk());
     }
 
     private FileReplicaStorage replicaStorage(

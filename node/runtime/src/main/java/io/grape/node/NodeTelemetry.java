@@ -4,6 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.node.assembly.Pipeline;
 import io.grape.node.assembly.ReplicaLifecycle;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.file.Inodes;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.GroupTable;
@@ -77,6 +78,7 @@ final class NodeTelemetry {
         health = new NodeHealth(fatalHandler::failure);
         DiskSpaceMonitor disk = new DiskSpaceMonitor(
                 config.dataDirectory().toFile()::getUsableSpace,
+                () -> Inodes.available(config.dataDirectory()),
                 (long) config.journal().minFreeMib() << 20,
                 System::nanoTime);
         budget = new NodeBudget(config.limits().nodeBudgetBytes(), disk);

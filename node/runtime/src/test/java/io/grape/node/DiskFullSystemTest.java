@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grape.client.CollectionInfo;
@@ -119,6 +120,26 @@ class DiskFullSystemTest {
             Wait.until("green", () -> client.admin().status().health() == ClusterHealth.GREEN);
             assertThat(tryUpsert(client, points, 2)).isTrue();
             client.on(points).update(setPayload);
+        }
+    }
+
+    @Test
+    void volumeWithoutInodesRejectsWritesAndNewCollections() {
+        try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
+            GrapeClient client = grape.client();
+            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.DOT);
+
+            disk.limitInodes(200);
+            Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
+            assertThatThrownBy(() -> client.upsert(points, new PointBatch(DIMENSION).add(1, new float[DIMENSION])))
+                    .hasMessageContaining("256 free inodes");
+            assertThatThrownBy(() -> client.createCollection("next", DIMENSION, Metric.DOT))
+                    .hasMessageContaining("256 free inodes");
+
+            disk.limitInodes(10_000);
+            Wait.until("green", () -> client.admin().status().health() == ClusterHealth.GREEN);
+            assertThat(tryUpsert(client, client.createCollection("next", DIMENSION, Metric.DOT), 1))
+                    .isTrue();
         }
     }
 

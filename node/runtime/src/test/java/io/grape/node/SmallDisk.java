@@ -34,6 +34,11 @@ public record SmallDisk(Path root) implements AutoCloseable {
         }
     }
 
+    void limitInodes(int total) {
+        assertThat(run("mount", "-o", "remount,nr_inodes=" + total, root.toString()))
+                .isTrue();
+    }
+
     void freeSpace() throws IOException {
         Files.delete(root.resolve("filler"));
     }

@@ -21,6 +21,7 @@ import io.grape.simulation.world.VirtualNetwork;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryWorker;
+import io.grape.store.state.DiskSpaceMonitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -101,7 +102,8 @@ final class NodeProcess {
                 () -> "the disk is full",
                 new UnmeasuredLatency(),
                 _ -> List.of(),
-                Runnable::run));
+                Runnable::run,
+                DiskSpaceMonitor.UNLIMITED));
         migrationBugs = new MigrationBugInjector(node.groups(), ring, defect);
         maintenance = JournalMaintenance.of(journal, pipeline.table());
         placementAgents = new CompositeAgent(pipeline.placement());

@@ -42,6 +42,7 @@ import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
+import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ public final class NodeAssembly {
      * @param latency latency of client requests, by which migrations are throttled
      * @param threads returns the started threads of a role
      * @param admission validates updates for the ingress thread, one at a time
+     * @param disk the free space of the node
      */
     public record Ports(
             NodeStreams streams,
@@ -82,7 +84,8 @@ public final class NodeAssembly {
             Supplier<String> journalFull,
             RequestLatency latency,
             Function<String, List<Thread>> threads,
-            Executor admission) {}
+            Executor admission,
+            DiskSpaceMonitor disk) {}
 
     /**
      * The connected components. All agents except that of {@code monitoring} must run on the ingress thread.
@@ -207,7 +210,8 @@ public final class NodeAssembly {
                 settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
                 _ -> monitoring.monitor(),
-                ports.admission());
+                ports.admission(),
+                ports.disk());
         InboundAgent ingress = new Ingress(ports.streams(), rings, sessions, newReplies(), groups, clock, context)
                 .createAgent(admin, settings.migrationLimits(), ports.peers());
         var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);

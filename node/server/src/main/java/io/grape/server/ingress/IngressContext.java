@@ -3,6 +3,7 @@ package io.grape.server.ingress;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.shards.ShardRouter;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.state.DiskSpaceMonitor;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * @param clientExpiryMs idle time after which a client's deduplication state expires
  * @param monitorFactory provides the node's monitors, given the metadata group's router
  * @param admission validates the operations of updates
+ * @param disk the free space of the node
  */
 public record IngressContext(
         NodeLimits limits,
@@ -21,9 +23,10 @@ public record IngressContext(
         int clientExpiryMs,
 
         Function<ShardRouter, ClusterMonitor> monitorFactory,
-        Executor admission) {
+        Executor admission,
+        DiskSpaceMonitor disk) {
     /** Creates a context without monitoring, which validates updates on the calling thread. */
     public IngressContext(NodeLimits limits, long maxInFlightBytes, int clientExpiryMs) {
-        this(limits, maxInFlightBytes, clientExpiryMs, ClusterMonitor::none, Runnable::run);
+        this(limits, maxInFlightBytes, clientExpiryMs, ClusterMonitor::none, Runnable::run, DiskSpaceMonitor.UNLIMITED);
     }
 }

@@ -94,7 +94,7 @@ final class RequestDispatcher {
         this.rings = rings;
         this.groups = groups;
         this.assembler = new RequestAssembler(context.limits().maxMessageLength(), replies);
-        this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes());
+        this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes(), context.disk());
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
         UpdateValidator updateValidator =

@@ -33,6 +33,7 @@ import io.grape.store.query.NodeIdentity;
 import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
+import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.WriteValidator;
@@ -156,7 +157,8 @@ class RequestDispatcherTest {
                 new NodeIdentity(0, "", "", "", FeatureVersion.LATEST), groups, NodeLimits.defaults(), 4096);
         QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0);
 
-        assertThatNoException().isThrownBy(() -> new WriteValidator(NodeLimits.defaults(), 0));
+        assertThatNoException()
+                .isThrownBy(() -> new WriteValidator(NodeLimits.defaults(), 0, DiskSpaceMonitor.UNLIMITED));
         assertThatNoException()
                 .isThrownBy(() -> new QueryWorker(
                         pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));

@@ -2,6 +2,7 @@ package io.grape.store.state;
 
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.BooleanType;
@@ -45,6 +46,13 @@ final class CatalogHandler implements WriteHandler {
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
                         alter.changes().size(), (long) target.encodedDefinition().length + request.length());
+            }
+            // A replica that cannot create the files of a committed collection must stop.
+            if (request.operation() == Operation.CREATE_COLLECTION
+                    && !limits.disk().fitsEmptyStore()) {
+                return request.reject(
+                        ErrorCode.STORAGE_FULL,
+                        "creating a collection " + limits.disk().describeShortage(0));
             }
             return ErrorCode.OK;
         } catch (GrapeException invalid) {

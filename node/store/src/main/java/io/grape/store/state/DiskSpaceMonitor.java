@@ -18,24 +18,33 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class DiskSpaceMonitor implements Agent, DiskSpace {
     /** Always reports enough space. */
-    static final DiskSpaceMonitor UNLIMITED = new DiskSpaceMonitor(() -> Long.MAX_VALUE, 0, () -> 0);
+    public static final DiskSpaceMonitor UNLIMITED =
+            new DiskSpaceMonitor(() -> Long.MAX_VALUE, () -> Long.MAX_VALUE, 0, () -> 0);
 
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** Inodes that are kept for checkpoints, compaction and restart. */
+    private static final long RESERVED_INODES = 256;
+
     private final LongSupplier freeSpaceProbe;
+    private final LongSupplier freeInodesProbe;
     private final long reservedBytes;
     private final NanoClock clock;
     private volatile long lastPollNs;
     private volatile long freeBytes = Long.MAX_VALUE;
+    private volatile long freeInodes = Long.MAX_VALUE;
 
     /**
      * Creates a monitor that assumes unlimited space until the first {@link #refresh}.
      *
      * @param freeSpaceProbe returns the volume's free bytes
+     * @param freeInodesProbe returns the number of files that the volume can still hold
      * @param reservedBytes free space below which writes that add data are rejected
      */
-    public DiskSpaceMonitor(LongSupplier freeSpaceProbe, long reservedBytes, NanoClock clock) {
+    public DiskSpaceMonitor(
+            LongSupplier freeSpaceProbe, LongSupplier freeInodesProbe, long reservedBytes, NanoClock clock) {
         this.freeSpaceProbe = freeSpaceProbe;
+        this.freeInodesProbe = freeInodesProbe;
         this.reservedBytes = reservedBytes;
         this.clock = clock;
     }
@@ -44,6 +53,7 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
     public void refresh() {
         lastPollNs = clock.nanoTime();
         freeBytes = freeSpaceProbe.getAsLong();
+        freeInodes = freeInodesProbe.getAsLong();
     }
 
     @Override
@@ -60,12 +70,17 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
      */
     @HotPath
     public boolean fits(long bytes) {
-        return freeBytes >= requiredBytes(bytes);
+        return freeBytes >= requiredBytes(bytes) && freeInodes >= RESERVED_INODES;
     }
 
     @HotPath
     private long requiredBytes(long bytes) {
         return Math.max(reservedBytes, reservedBytes / 2 + bytes);
+    }
+
+    /** Returns whether the small files of an empty collection may be created. They may use half of the reserve. */
+    boolean fitsEmptyStore() {
+        return freeBytes >= reservedBytes / 2 && freeInodes >= RESERVED_INODES;
     }
 
     /** Returns whether a compaction may write the bytes. It also runs below the threshold, because it frees space. */
@@ -75,12 +90,20 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
 
     /** Completes an error message whose subject needs bytes that do not {@linkplain #fits fit}. */
     public String describeShortage(long bytes) {
+        if (freeInodes < RESERVED_INODES) {
+            return "needs " + RESERVED_INODES + " free inodes, but " + describe()
+                    + "; delete some files or drop a collection";
+        }
         return "needs " + requiredBytes(bytes) + " bytes of free disk space, but " + describe()
                 + "; free some space or drop a collection";
     }
 
     /** States the free space and the threshold. */
     public String describe() {
+        long inodes = freeInodes;
+        if (inodes < RESERVED_INODES) {
+            return "the node's volume has only " + inodes + " free inodes (see df -i)";
+        }
         long free = freeBytes;
         return "the node has " + free + " bytes free (" + (free >> 20) + " MiB) and journal.min-free-mib is "
                 + (reservedBytes >> 20);

@@ -7,5 +7,6 @@ import io.grape.store.config.NodeLimits;
  *
  * @param node limits on the size of a request
  * @param maxInFlightBytes maximum size of the commands that are in the log but not yet applied
+ * @param disk the free space of the node
  */
-record WriteLimits(NodeLimits node, long maxInFlightBytes) {}
+record WriteLimits(NodeLimits node, long maxInFlightBytes, DiskSpaceMonitor disk) {}

@@ -18,9 +18,10 @@ public final class WriteValidator {
      *
      * @param limits limits on the size of a request
      * @param maxInFlightBytes maximum size of the commands that are in the log but not yet applied
+     * @param disk the free space of the node
      */
-    public WriteValidator(NodeLimits limits, long maxInFlightBytes) {
-        this.limits = new WriteLimits(limits, maxInFlightBytes);
+    public WriteValidator(NodeLimits limits, long maxInFlightBytes, DiskSpaceMonitor disk) {
+        this.limits = new WriteLimits(limits, maxInFlightBytes, disk);
     }
 
     /**

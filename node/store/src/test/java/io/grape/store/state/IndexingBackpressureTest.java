@@ -267,7 +267,7 @@ class IndexingBackpressureTest {
             Requests upsert = new Requests().upsert(1, 2, 1, 1, 0, false, new float[16]);
             RequestView request = new RequestView();
             request.tryWrap(upsert.buffer(), 0, upsert.length());
-            WriteValidator validator = new WriteValidator(NodeLimits.defaults(), 0);
+            WriteValidator validator = new WriteValidator(NodeLimits.defaults(), 0, DiskSpaceMonitor.UNLIMITED);
             assertThat(validator.validate(request, machine)).isEqualTo(ErrorCode.OK);
             assertThat(validator.validate(request, machine)).isEqualTo(ErrorCode.BACK_PRESSURE);
             new UpsertEncoder()

@@ -63,7 +63,8 @@ class UpdateHandlerTest {
     Path directory;
 
     private final BitSet shards = new BitSet();
-    private final WriteValidator validator = new WriteValidator(NodeLimits.defaults(), 1 << 20);
+    private final WriteValidator validator =
+            new WriteValidator(NodeLimits.defaults(), 1 << 20, DiskSpaceMonitor.UNLIMITED);
     private StateMachine machine;
     private CollectionStore store;
     private StoreView view;
