@@ -27,7 +27,7 @@ class SoleReplicaDamageTest {
         try (CheckpointCluster cluster = stoppedReplica(trailingEntries)) {
             flip(file, offset);
             CheckpointReplica first = cluster.start(1);
-            assertThat(damagedPoints(first)).contains("'a'", "points: 0;");
+            assertThat(damagedPoints(first)).contains("'a'", "with ids 0;");
             cluster.write(1, 20, 30);
             cluster.runUntil("the damage to be recorded", () -> hasDamagedBlock(first));
             assertThatThrownBy(() -> verify(first)).hasMessageContaining(file);
