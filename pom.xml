@@ -329,6 +329,8 @@
                             <include>**/*Property.java</include>
                             <include>**/*Scenario.java</include>
                         </includes>
+                        <!-- The default order is that of the file system, which differs between checkouts. -->
+                        <runOrder>alphabetical</runOrder>
                         <trimStackTrace>false</trimStackTrace>
                         <systemPropertyVariables>
                             <!-- Keeps the data directories and node logs of a failed test. -->

@@ -8,6 +8,7 @@ import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.KeyFile;
@@ -80,6 +81,11 @@ public final class TestCluster implements AutoCloseable {
                                 + (secured ? "security: {keys-file: '" + keysFile + "'}" : ""));
                 cluster.nodes.add(GrapeNode.launch(NodeConfigFile.load(file, Map.of())));
                 cluster.gateways.add(Gateway.start(GatewaySettings.loopback(), cluster.host(id)));
+            }
+            for (GrapeNode node : cluster.nodes) {
+                Wait.until(
+                        "the node to be ready",
+                        () -> node.statusPages().get("/readyz", "").status() == 200);
             }
             return cluster;
         } catch (IOException | RuntimeException ex) {

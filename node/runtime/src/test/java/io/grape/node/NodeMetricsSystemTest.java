@@ -10,6 +10,7 @@ import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,9 @@ class NodeMetricsSystemTest {
                     .containsPattern("grape_store_bytes [1-9]")
                     .contains("jvm_memory_used_bytes", "jvm_threads_current")
                     .doesNotContain("jvm_threads_deadlocked");
-            assertThat(get(node, "/readyz")).contains("\"status\":\"ok\"");
+            Wait.until(
+                    "readiness",
+                    () -> node.statusPages().get("/readyz", "").body().contains("\"status\":\"ok\""));
             assertThat(get(node, "/cluster/health")).contains("\"health\":\"green\"", "\"points\":1");
         }
     }
