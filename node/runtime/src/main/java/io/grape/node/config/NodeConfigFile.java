@@ -13,6 +13,7 @@ import io.grape.transport.driver.IdleMode;
 import io.grape.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -192,11 +193,12 @@ public final class NodeConfigFile {
 
     private NodeConfig build(String defaultEndpoint) {
         String directory = dataDirectory();
-        if (JoinedConfig.exists(baseDirectory.resolve(directory))) {
+        if (JoinedConfig.exists(resolve("data.directory", directory))) {
             // The default directory depends on the node id, which is about to change.
             root.computeIfAbsent("data", _ -> new HashMap<>()).put("directory", directory);
             JoinedConfig.merge(
-                    root, sections(readFile(baseDirectory.resolve(directory).resolve(JoinedConfig.FILE)), Map.of()));
+                    root,
+                    sections(readFile(resolve("data.directory", directory).resolve(JoinedConfig.FILE)), Map.of()));
         }
         NodeConfig config = read(defaultEndpoint);
         OperationSettings operation = config.operation();
@@ -244,7 +246,7 @@ public final class NodeConfigFile {
         return new NodeConfig(
                 nodeId,
                 members(nodeId, defaultEndpoint),
-                baseDirectory.resolve(dataDirectory()),
+                resolve("data.directory", dataDirectory()),
                 syncPolicy(),
                 new NodeTiming(
                         integer("raft", "heartbeat-ms", timing.heartbeatMs()),
@@ -390,7 +392,16 @@ public final class NodeConfigFile {
 
     private @Nullable Path file(String section, String key) {
         Object path = value(section, key);
-        return path == null ? null : baseDirectory.resolve(String.valueOf(path));
+        return path == null ? null : resolve(section + "." + key, String.valueOf(path));
+    }
+
+    private Path resolve(String key, String path) {
+        try {
+            return baseDirectory.resolve(path);
+        } catch (InvalidPathException ex) {
+            throw NodeConfig.invalid(key + ": '" + path + "' is not a valid path (" + ex.getReason()
+                    + "); characters beyond ASCII need a UTF-8 locale, such as LANG=C.UTF-8");
+        }
     }
 
     private CheckpointSettings checkpoint(CheckpointSettings defaults) {

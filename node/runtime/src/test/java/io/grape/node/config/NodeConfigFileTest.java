@@ -25,6 +25,13 @@ class NodeConfigFileTest {
     Path directory;
 
     @Test
+    void rejectsPathThatTheFileSystemCannotRepresent() {
+        assertThatThrownBy(() -> NodeConfigFile.single(directory, 9410, Map.of("GRAPE_DATA_DIRECTORY", "\"a\\0b\"")))
+                .isInstanceOf(GrapeException.class)
+                .hasMessageContainingAll("data.directory", "not a valid path");
+    }
+
+    @Test
     void readsEveryKey() {
         NodeConfig config = NodeConfigFile.parse("""
                 node:    {id: 1}
