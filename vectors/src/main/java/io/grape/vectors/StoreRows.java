@@ -5,7 +5,7 @@ import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.model.RowHash;
+import io.grape.platform.RowHash;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;

@@ -19,7 +19,7 @@ public final class Updates {
     public static final int MAX_PAYLOAD_BYTES = 4 << 20;
 
     /** Larger vectors could overflow a float32 score. Slightly below the storage limit, to allow for rounding. */
-    private static final double MAX_NORM = 6.5e18;
+    public static final double MAX_NORM = 6.5e18;
 
     private Updates() {}
 

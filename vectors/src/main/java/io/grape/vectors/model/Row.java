@@ -1,5 +1,6 @@
 package io.grape.vectors.model;
 
+import io.grape.platform.RowHash;
 import io.grape.platform.HotPath;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

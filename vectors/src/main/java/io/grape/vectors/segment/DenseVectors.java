@@ -6,7 +6,7 @@ import io.grape.platform.NativeMemory;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.model.RowHash;
+import io.grape.platform.RowHash;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;

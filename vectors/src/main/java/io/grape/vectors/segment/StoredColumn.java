@@ -2,7 +2,7 @@ package io.grape.vectors.segment;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Column;
-import io.grape.vectors.model.RowHash;
+import io.grape.platform.RowHash;
 import org.jspecify.annotations.Nullable;
 
 /** A column of an open store, with its files and the totals of its live values. */

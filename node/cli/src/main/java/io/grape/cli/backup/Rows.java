@@ -1,10 +1,10 @@
 package io.grape.cli.backup;
 
+import java.util.HashMap;
 import io.grape.client.EncodedRow;
 import io.grape.model.PointId;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.VectorColumn;
-import io.grape.vectors.model.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ final class Rows {
     static List<EncodedRow> applyPatch(List<EncodedRow> base, List<EncodedRow> patch) {
         Map<PointId, EncodedRow> rows = byId(base);
         for (EncodedRow row : patch) {
-            if (row.length() == Row.HEADER_BYTES
+            if (row.length() == DecodedRow.HEADER_BYTES
                     && row.bytes().equals(tombstone(row.id()).bytes())) {
                 rows.remove(row.id());
             } else {
@@ -49,44 +49,32 @@ final class Rows {
                 && source.nextColumnId() == source.columns().size()) {
             return rows;
         }
-        Row in = new Row();
-        Row out = new Row();
-        List<EncodedRow> renumbered = new ArrayList<>(rows.size());
-        for (EncodedRow row : rows) {
-            decode(row, in);
-            out.reset(in.idHigh(), in.idLow(), in.version()).copyValue(in, Row.PAYLOAD);
-            for (VectorColumn column : source.columns()) {
-                if (in.has(column.id())) {
-                    out.copyValueAs(
-                            in, column.id(), target.column(column.name()).id());
-                }
-            }
-            renumbered.add(encode(out));
+        Map<Integer, Integer> newIds = new HashMap<>();
+        newIds.put(DecodedRow.PAYLOAD_COLUMN, DecodedRow.PAYLOAD_COLUMN);
+        for (VectorColumn column : source.columns()) {
+            newIds.put(column.id(), target.column(column.name()).id());
         }
-        return renumbered;
+        return rows.stream().map(row -> renumber(DecodedRow.of(row), newIds)).toList();
+    }
+
+    private static EncodedRow renumber(DecodedRow row, Map<Integer, Integer> newIds) {
+        Map<Integer, ByteBuffer> values = new TreeMap<>();
+        row.values().forEach((column, value) -> {
+            if (newIds.containsKey(column)) {
+                values.put(newIds.get(column), value);
+            }
+        });
+        return new DecodedRow(row.id(), row.version(), values).encode();
     }
 
     /** Verifies the checksums that were computed when the points were written. */
     static void verify(List<EncodedRow> rows) {
-        Row scratch = new Row();
-        rows.forEach(row -> decode(row, scratch));
-    }
-
-    private static void decode(EncodedRow row, Row target) {
-        if (!target.decode(new UnsafeBuffer(row.bytes()), 0, row.length())) {
-            throw BackupRepository.corrupt("point " + row.id() + " fails its checksum");
-        }
+        rows.forEach(DecodedRow::of);
     }
 
     /** No point has version 0. */
     private static EncodedRow tombstone(PointId id) {
-        return encode(new Row().reset(id.high(), id.low(), 0));
-    }
-
-    static EncodedRow encode(Row row) {
-        ByteBuffer bytes = ByteBuffer.allocate(row.encodedLength());
-        row.encode(new UnsafeBuffer(bytes), 0);
-        return EncodedRow.split(bytes).getFirst();
+        return new DecodedRow(id, 0, Map.of()).encode();
     }
 
     private static Map<PointId, EncodedRow> byId(List<EncodedRow> rows) {

@@ -12,7 +12,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
-import io.grape.vectors.model.VectorValidator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -231,7 +230,7 @@ final class FileIngest {
         for (float component : vector) {
             squaredNorm += (double) component * component;
         }
-        if (!(squaredNorm <= VectorValidator.MAX_SQUARED_NORM)) {
+        if (!(squaredNorm <= Updates.MAX_NORM * Updates.MAX_NORM)) {
             row.reject(ErrorCode.NOT_FINITE, "vector contains NaN or infinity, or its norm overflows float32");
         }
     }

@@ -1,5 +1,6 @@
 package io.grape.cli.backup;
 
+import io.grape.model.PointId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -498,9 +499,7 @@ class BackupTest {
     private static EncodedRow row(int columnId, float... words) {
         ByteBuffer value = ByteBuffer.allocate(words.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         value.asFloatBuffer().put(words);
-        return Rows.encode(new Row()
-                .reset(0, 1, Long.MAX_VALUE)
-                .copyValueAs(new Row().putPayload(value.array()), Row.PAYLOAD, columnId));
+        return new DecodedRow(PointId.of(1), Long.MAX_VALUE, Map.of(columnId, value)).encode();
     }
 
     private void flipBit(String key) throws IOException {

@@ -7,7 +7,6 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
-import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Mutable holder for one mapped row, which is either valid or has a rejection reason. Not thread-safe. */
 public final class InputRow {
-    static final int MAX_DIMENSION = Column.MAX_DIMENSION;
+    static final int MAX_DIMENSION = Vector.MAX_DIMENSION;
     private static final float[] NO_VECTOR = {};
 
     private Path file = Path.of("");

@@ -1,9 +1,7 @@
-package io.grape.vectors.model;
-
-import io.grape.platform.HotPath;
+package io.grape.platform;
 
 /**
- * The terms of {@link Row#digest}. A store's state hash is the sum of the digests of its live rows, so it is
+ * The terms of a row's digest. A store's state hash is the sum of the digests of its live rows, so it is
  * independent of their order, and a deleted row or a dropped column can be subtracted. The finalizer is from
  * SplitMix64 (Steele, Lea and Flood, OOPSLA 2014).
  */
