@@ -21,12 +21,12 @@
         <module>platform</module>
         <module>codecs</module>
         <module>model</module>
-        <module>mapping</module>
         <module>transport</module>
         <module>raft</module>
         <module>shards</module>
         <module>vectors</module>
         <module>client</module>
+        <module>tools</module>
         <module>node</module>
         <module>simulation</module>
         <module>benchmarks</module>
@@ -112,6 +112,8 @@
             <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-model</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-mapping</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-ingest</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId><version>${project.version}</version></dependency>

@@ -10,11 +10,12 @@
     </parent>
     <artifactId>grape-cli</artifactId>
     <name>Grape cli</name>
-    <description>The command line, file import and the demo</description>
+    <description>The command line, the demo and the distribution</description>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-gateway</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-mapping</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-ingest</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId></dependency>
         <!-- The aggregate coverage report includes direct dependencies only. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>
@@ -25,15 +26,6 @@
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-        <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
-        <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
-        <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
-        <dependency><groupId>io.jhdf</groupId><artifactId>jhdf</artifactId></dependency>
-        <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
-        <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-        <!-- Parquet codecs that Hardwood loads from the class path. LZ4 comes with jHDF. -->
-        <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><scope>runtime</scope></dependency>
-        <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     </dependencies>
@@ -59,6 +51,7 @@
             <id>test-fixtures</id>
             <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
             <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-ingest</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
@@ -107,7 +100,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Checks platform and each node module separately, using the execution data of all their tests. -->
+            <!-- Checks platform, ingest, backup and each node module separately, using the execution data of all their tests. -->
             <id>aggregate-coverage</id>
             <activation><property><name>!skipTests</name></property></activation>
             <build>
@@ -134,7 +127,7 @@
                                 <configuration>
                                     <skip>${jacoco.skip}</skip>
                                     <executable>${grape.root}/bin/check-coverage</executable>
-                                    <commandlineArgs>target/site/jacoco-aggregate/jacoco.csv ${jacoco.line.minimum} grape-platform grape-store grape-cluster grape-server grape-runtime</commandlineArgs>
+                                    <commandlineArgs>target/site/jacoco-aggregate/jacoco.csv ${jacoco.line.minimum} grape-platform grape-ingest grape-backup grape-store grape-cluster grape-server grape-runtime</commandlineArgs>
                                 </configuration>
                             </execution>
                         </executions>

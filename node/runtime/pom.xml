@@ -36,7 +36,7 @@
                         <configuration>
                             <rules>
                                 <bannedDependencies>
-                                    <message>Applications embed grape-runtime. Command-line libraries, file readers and logging backends belong in grape-cli.</message>
+                                    <message>Applications embed grape-runtime. Command-line libraries, file readers and logging backends belong in grape-cli and grape-ingest.</message>
                                     <excludes>
                                         <exclude>io.grape:grape-cli</exclude>
                                         <exclude>info.picocli</exclude>

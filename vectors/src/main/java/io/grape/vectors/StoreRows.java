@@ -1,11 +1,11 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.RowHash;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.platform.RowHash;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;

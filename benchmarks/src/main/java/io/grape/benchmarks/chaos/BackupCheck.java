@@ -1,9 +1,9 @@
 package io.grape.benchmarks.chaos;
 
-import io.grape.cli.backup.BackupRepository;
-import io.grape.cli.backup.BackupWriter;
-import io.grape.cli.backup.Manifest;
-import io.grape.cli.backup.Restorer;
+import io.grape.backup.BackupRepository;
+import io.grape.backup.BackupWriter;
+import io.grape.backup.Manifest;
+import io.grape.backup.Restorer;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.GrapeClient;

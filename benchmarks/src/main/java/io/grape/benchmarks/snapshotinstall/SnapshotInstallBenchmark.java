@@ -1,5 +1,7 @@
 package io.grape.benchmarks.snapshotinstall;
 
+import io.grape.backup.BackupRepository;
+import io.grape.backup.BackupWriter;
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Config;
 import io.grape.benchmarks.cluster.Directories;
@@ -9,8 +11,6 @@ import io.grape.benchmarks.cluster.RandomPayload;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.cli.backup.BackupRepository;
-import io.grape.cli.backup.BackupWriter;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionInfo;

@@ -21,14 +21,16 @@ final class ModuleDependencies {
             Map.entry("shards", Set.of("codecs")),
             Map.entry("vectors", Set.of("platform")),
             Map.entry("model", Set.of("codecs")),
-            Map.entry("mapping", Set.of()),
             Map.entry("client", Set.of("model", "transport", "shards")),
+            Map.entry("tools/mapping", Set.of()),
+            Map.entry("tools/ingest", Set.of("client", "tools/mapping")),
+            Map.entry("tools/backup", Set.of("client")),
             Map.entry("node/store", Set.of("model", "raft", "shards", "vectors")),
             Map.entry("node/cluster", Set.of("node/store")),
             Map.entry("node/server", Set.of("node/cluster", "transport")),
             Map.entry("node/runtime", Set.of("node/server", "client")),
             Map.entry("node/gateway", Set.of("client")),
-            Map.entry("node/cli", Set.of("node/runtime", "node/gateway", "mapping")),
+            Map.entry("node/cli", Set.of("node/runtime", "node/gateway", "tools/ingest", "tools/backup")),
             Map.entry("simulation", Set.of("node/cli")),
             Map.entry("benchmarks", Set.of("simulation")));
 
@@ -60,6 +62,7 @@ final class ModuleDependencies {
         String name = dot < 0 ? suffix : suffix.substring(0, dot);
         return switch (name) {
             case "store", "cluster", "server", "gateway", "cli" -> "node/" + name;
+            case "mapping", "ingest", "backup" -> "tools/" + name;
             case "node" -> "node/runtime";
             default -> name;
         };

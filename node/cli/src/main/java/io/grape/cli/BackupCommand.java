@@ -1,9 +1,9 @@
 package io.grape.cli;
 
-import io.grape.cli.backup.BackupRepository;
-import io.grape.cli.backup.BackupWriter;
-import io.grape.cli.backup.Manifest;
-import io.grape.cli.backup.Restorer;
+import io.grape.backup.BackupRepository;
+import io.grape.backup.BackupWriter;
+import io.grape.backup.Manifest;
+import io.grape.backup.Restorer;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;

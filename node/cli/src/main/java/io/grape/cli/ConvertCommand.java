@@ -1,9 +1,9 @@
 package io.grape.cli;
 
-import io.grape.cli.demo.data.ImageSetConverter;
-import io.grape.cli.demo.data.VectorEncoding;
-import io.grape.cli.demo.data.WordSetConverter;
-import io.grape.cli.demo.data.WordSetConverter.Selection;
+import io.grape.ingest.gvec.ImageSetConverter;
+import io.grape.ingest.gvec.VectorEncoding;
+import io.grape.ingest.gvec.WordSetConverter;
+import io.grape.ingest.gvec.WordSetConverter.Selection;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -1,10 +1,10 @@
 package io.grape.cli;
 
 import com.github.luben.zstd.ZstdOutputStream;
-import io.grape.cli.ingest.IngestProgress;
-import io.grape.cli.ingest.format.ExportFile;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.ingest.IngestProgress;
+import io.grape.ingest.format.ExportFile;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.Trees;
 import io.grape.model.query.Hit;

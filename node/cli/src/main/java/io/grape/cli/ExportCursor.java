@@ -1,9 +1,9 @@
 package io.grape.cli;
 
-import io.grape.cli.ingest.IngestProgress;
 import io.grape.client.CollectionClient;
 import io.grape.client.ScrollPage;
 import io.grape.codecs.GrapeException;
+import io.grape.ingest.IngestProgress;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;

@@ -1,16 +1,16 @@
 package io.grape.cli;
 
-import io.grape.cli.ingest.IndexingWait;
-import io.grape.cli.ingest.IngestProgress;
-import io.grape.cli.ingest.IngestResult;
-import io.grape.cli.ingest.IngestRun;
-import io.grape.cli.ingest.IngestSettings;
-import io.grape.cli.ingest.format.InputFormat;
-import io.grape.cli.ingest.format.Inputs;
-import io.grape.cli.ingest.format.ReadOptions;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.ingest.IndexingWait;
+import io.grape.ingest.IngestProgress;
+import io.grape.ingest.IngestResult;
+import io.grape.ingest.IngestRun;
+import io.grape.ingest.IngestSettings;
+import io.grape.ingest.format.InputFormat;
+import io.grape.ingest.format.Inputs;
+import io.grape.ingest.format.ReadOptions;
 import io.grape.mapping.MappingOptions;
 import io.grape.model.ModelException;
 import io.grape.model.schema.Metric;

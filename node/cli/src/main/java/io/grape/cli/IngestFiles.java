@@ -1,6 +1,6 @@
 package io.grape.cli;
 
-import io.grape.cli.ingest.format.Inputs;
+import io.grape.ingest.format.Inputs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

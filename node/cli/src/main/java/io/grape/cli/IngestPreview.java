@@ -1,8 +1,8 @@
 package io.grape.cli;
 
-import io.grape.cli.ingest.format.InputRow;
-import io.grape.cli.ingest.format.Inputs;
-import io.grape.cli.ingest.format.RowSource;
+import io.grape.ingest.format.InputRow;
+import io.grape.ingest.format.Inputs;
+import io.grape.ingest.format.RowSource;
 import io.grape.model.ModelException;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;

@@ -1,7 +1,7 @@
 package io.grape.cli;
 
-import io.grape.cli.ingest.format.RowSource;
 import io.grape.codecs.GrapeException;
+import io.grape.ingest.format.RowSource;
 import io.grape.mapping.Ids;
 import io.grape.mapping.MappingException;
 import io.grape.model.PointId;

@@ -95,13 +95,15 @@ class LauncherTest {
                 .output();
     }
 
-    @Test
-    void rebuildsOnlyWhenSourcesChange() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"node/store/src/main/New.java", "tools/ingest/src/main/New.java", "tools/backup/pom.xml"})
+    void rebuildsOnlyWhenSourcesChange(String file) throws Exception {
+        Files.createDirectories(root.resolve(file).getParent());
         launch(root.resolve("grape"), "--version");
         launch(root.resolve("grape"), "--version");
         assertThat(builds()).hasSize(1).first().asString().contains("-pl node/cli -am package");
 
-        Path source = Files.writeString(root.resolve("node/store/src/main/New.java"), "class New {}");
+        Path source = Files.writeString(root.resolve(file), "");
         Files.setLastModifiedTime(
                 source, java.nio.file.attribute.FileTime.fromMillis(System.currentTimeMillis() + 10_000));
         launch(root.resolve("grape"), "--version");

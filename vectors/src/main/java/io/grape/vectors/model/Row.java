@@ -1,7 +1,7 @@
 package io.grape.vectors.model;
 
-import io.grape.platform.RowHash;
 import io.grape.platform.HotPath;
+import io.grape.platform.RowHash;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -2,9 +2,9 @@ package io.grape.vectors.segment;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
+import io.grape.platform.RowHash;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
-import io.grape.platform.RowHash;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

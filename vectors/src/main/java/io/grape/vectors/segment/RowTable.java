@@ -13,9 +13,9 @@ import static io.grape.vectors.segment.StoreFiles.VERSION;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
+import io.grape.platform.RowHash;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.platform.RowHash;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;

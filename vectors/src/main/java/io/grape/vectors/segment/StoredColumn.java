@@ -1,8 +1,8 @@
 package io.grape.vectors.segment;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.model.Column;
 import io.grape.platform.RowHash;
+import io.grape.vectors.model.Column;
 import org.jspecify.annotations.Nullable;
 
 /** A column of an open store, with its files and the totals of its live values. */

@@ -1,8 +1,8 @@
 package io.grape.benchmarks.vectors.data;
 
-import io.grape.cli.demo.data.VectorFile;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.ingest.gvec.VectorFile;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
 import java.io.BufferedOutputStream;

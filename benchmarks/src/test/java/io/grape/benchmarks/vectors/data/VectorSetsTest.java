@@ -3,9 +3,9 @@ package io.grape.benchmarks.vectors.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.cli.demo.data.VectorEncoding;
-import io.grape.cli.demo.data.VectorFileWriter;
 import io.grape.codecs.GrapeException;
+import io.grape.ingest.gvec.VectorEncoding;
+import io.grape.ingest.gvec.VectorFileWriter;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.grape.cli.demo;
 
-import io.grape.cli.demo.data.VectorFile;
+import io.grape.ingest.gvec.VectorFile;
 import io.grape.model.Payloads;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,0 +1,597 @@
+package io.grape.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cli.ExitCode;
+import io.grape.cli.GrapeCli;
+import io.grape.client.Change;
+import io.grape.client.ChangeFeed;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionClient;
+import io.grape.client.CollectionInfo;
+import io.grape.client.CountResult;
+import io.grape.client.EncodedRow;
+import io.grape.client.GrapeClient;
+import io.grape.client.Position;
+import io.grape.codecs.GrapeException;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.query.Hit;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Datatype;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorSpec;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import io.grape.node.EmbeddedGrape;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
+import io.grape.server.TestPorts;
+import io.grape.vectors.model.Row;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests backups on two nodes, neither of which holds every group. */
+class BackupTest {
+    private static final int CHUNK_BYTES = 16 << 10;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final List<GrapeNode> NODES = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static GrapeClient client;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws IOException {
+        List<String> endpoints = List.of("localhost:" + TestPorts.free(), "localhost:" + TestPorts.free());
+        for (int id = 1; id <= 2; id++) {
+            String text = """
+                    node: {id: %d}
+                    cluster: {shards: 8, replicas: 1, members: [{id: 1, endpoint: '%s'}, {id: 2, endpoint: '%s'}]}
+                    rebalance: {automatic: false}
+                    data: {directory: '%s'}
+                    """.formatted(id, endpoints.get(0), endpoints.get(1), data.resolve("node" + id));
+            NODES.add(GrapeNode.launch(
+                    NodeConfigFile.load(Files.writeString(data.resolve("node.yaml"), text), Map.of())));
+        }
+        client = GrapeClient.connect(ClientConfig.builder()
+                .endpoints(endpoints)
+                .connectTimeout(TIMEOUT)
+                .requestTimeout(TIMEOUT)
+                .build());
+        Wait.until(
+                "one data group per node",
+                () -> client.admin().placement().groups().stream()
+                                .filter(group -> group.replicas().size() == 1)
+                                .count()
+                        == 2);
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        NODES.forEach(GrapeNode::close);
+    }
+
+    @AfterEach
+    void dropAll() {
+        client.listCollections().forEach(collection -> client.dropCollection(collection.name()));
+    }
+
+    @Test
+    void everyKindOfValueSurvivesInNewBackupsAndInFormat1() {
+        CollectionClient films = client.on(client.createCollection(
+                "films",
+                CollectionSchema.empty()
+                        .withVector("dropped", VectorSpec.dense(1, Metric.DOT))
+                        .withVector("", VectorSpec.dense(2, Metric.COSINE))
+                        .withVector("half", VectorSpec.dense(2, Metric.COSINE).datatype(Datatype.FLOAT16))
+                        .withVector(
+                                "bytes", VectorSpec.dense(2, Metric.EUCLIDEAN).datatype(Datatype.UINT8))
+                        .withVector("tokens", VectorSpec.multi(2, Metric.DOT))
+                        .withVector("words", VectorSpec.bm25())
+                        .withIndex("year", IndexType.INTEGER)
+                        .defaultEf(77)));
+        films.setMetadata(Map.of("owner", "Zoë"));
+        client.updateAliases(AliasAction.create("movies", "films"));
+        films.upsert(LongStream.range(-1, 9)
+                .mapToObj(id -> Point.of(id, new float[] {id, 1}, Map.of("year", id))
+                        .vector("dropped", 1)
+                        .vector("half", 3, id)
+                        .vector("bytes", 7, 255)
+                        .vector("tokens", Vector.multi(new float[] {1, 2}, new float[] {id, 4}))
+                        .vector("words", Vector.sparse(new int[] {3, -1}, new float[] {1, 2})))
+                .toList());
+        films.upsert(
+                Point.of(new UUID(-1, -1)),
+                Point.of(new UUID(0, 0)).vector("words", Vector.sparse(new int[0], new float[0])));
+        films.dropVector("dropped");
+        client.createCollection("empty", 1, Metric.DOT);
+        backUp();
+        films.update(Update.delete(Selector.ids(3)), Update.setPayload(Selector.ids(4), Map.of("title", "Léon")));
+        assertThat(backUp().chunks()).as("a base and a patch").hasSize(2);
+        List<Point> expected = contents("films");
+        String schema = CatalogCodec.encodeSchema(films.describe().schema());
+        for (Path location : List.of(directory, Path.of("../../tools/backup/src/test/resources/backup-v1"))) {
+            dropAll();
+            cli(ExitCode.OK, "verify", location, "--json");
+            cli(ExitCode.OK, "restore", location, "--json", "-e", endpoint());
+            assertThat(contents("movies")).hasSize(11).isEqualTo(expected);
+            assertThat(CatalogCodec.encodeSchema(client.collection("films").schema()))
+                    .isEqualTo(schema);
+            assertThat(client.listCollections())
+                    .extracting(CollectionInfo::name)
+                    .containsExactly("films", "empty");
+        }
+    }
+
+    @Test
+    void laterBackupsStoreOnlyChangesAndSurvivePruning() throws IOException {
+        CollectionClient points = fill("points", 0, 3000);
+        Manifest first = backUp();
+        assertThat(first.addedBytes()).isEqualTo(3000 * 116);
+        assertThat(backUp().addedBytes()).isZero();
+
+        points.update(
+                Update.setPayload(
+                        Selector.ids(LongStream.range(0, 30).map(i -> i * 100).toArray()), Map.of("a", 1)),
+                Update.delete(Selector.ids(7, 2001)));
+        assertThat(backUp().addedBytes()).isEqualTo(30 * 135 + 2 * 40);
+        fill("points", 3000, 4000);
+        points.update(Update.delete(Selector.ids(LongStream.range(0, 1000).toArray())));
+        Manifest last = backUp();
+        assertThat(last.addedBytes()).isLessThan(first.bytes() / 2);
+
+        Path foreign = Files.writeString(directory.resolve("chunks/notes.txt"), "");
+        assertThat(cli(ExitCode.OK, "prune", directory, "--keep", 1, "--json")).contains(first.id());
+        assertThat(foreign).exists();
+        assertThat(repository().chunkSizes().values().stream()
+                        .mapToLong(size -> size)
+                        .sum())
+                .isEqualTo(last.bytes());
+        assertRestores(last, "points");
+    }
+
+    @Test
+    void newEmptyClusterDisplacesNoBackupOfAnother(@TempDir Path data) throws IOException {
+        Path release020 = Path.of("../../tools/backup/src/test/resources/backup-v1");
+        try (Stream<Path> files = Files.walk(release020)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, directory.resolve(release020.relativize(file)));
+            }
+        }
+        String unidentified = repository().latest().id();
+        fill("points", 0, 20);
+        Manifest old = backUp();
+        assertThat(repository().latest().id()).isEqualTo(old.id());
+        Manifest empty;
+        try (EmbeddedGrape other = EmbeddedGrape.start(data)) {
+            empty = BackupWriter.create(other.client(), repository(), false);
+        }
+        try (EmbeddedGrape restarted = EmbeddedGrape.start(data)) {
+            assertThat(BackupWriter.create(restarted.client(), repository(), false)
+                            .clusterUid())
+                    .isEqualTo(empty.clusterUid())
+                    .isNotIn(old.clusterUid(), Manifest.UNKNOWN_CLUSTER);
+        }
+
+        assertThat(repository().prune(1, false).deleted()).contains(empty.id()).doesNotContain(old.id(), unidentified);
+
+        cli(ExitCode.OK, "verify", directory);
+        assertThat(cli(ExitCode.CONFIGURATION, "restore", directory)).contains(old.id(), "--id");
+        assertThat(backUp().addedBytes())
+                .as("based on its own cluster's backup")
+                .isZero();
+        cli(ExitCode.CONFIGURATION, "prune", directory, "--keep", 0, "--cluster", "mistyped");
+        assertThat(cli(ExitCode.OK, "prune", directory, "--keep", 0, "--cluster", "unknown"))
+                .contains(unidentified);
+        assertRestores(old, "points");
+    }
+
+    @Test
+    void pointLargerThanAChunkIsRestored() {
+        fill("points", 0, 10).update(Update.setPayload(Selector.ids(1, 2, 3), Map.of("text", "x".repeat(900_000))));
+        assertRestores(backUp(), "points");
+    }
+
+    @Test
+    void migrationsAndWritesLoseNothing() {
+        CollectionClient points = fill("points", 0, 3000);
+        List<Point> before = contents("points");
+        Manifest manifest = backUp(onFirstChunk(() -> {
+            migrate(0);
+            points.update(Update.upsert(before));
+        }));
+        new Restorer(client, onFirstChunk(() -> migrate(1)), false).restore(List.of(manifest.select("points", "copy")));
+        assertThat(contents("copy")).isEqualTo(before);
+    }
+
+    @Test
+    void catalogChangesAreFollowed() {
+        CollectionClient points = fill("points", 0, 3000);
+        points.addVector("extra", VectorSpec.dense(1, Metric.DOT));
+        points.update(Update.updateVectors(Point.of(0).vector("extra", 1)));
+        fill("old", 0, 5);
+        Manifest manifest = backUp(onFirstChunk(() -> {
+            points.dropVector("extra");
+            points.rename("renamed");
+            fill("new", 0, 7);
+            client.dropCollection("old");
+        }));
+        assertThat(manifest.collections())
+                .extracting(entry -> entry.definition().name())
+                .containsExactly("renamed", "new");
+        assertRestores(manifest, "renamed");
+    }
+
+    @Test
+    void pruneSparesTheParentOfARunningBackupOrMakesItFail() {
+        fill("points", 0, 500);
+        backUp();
+        fill("points", 500, 1000);
+        assertRestores(
+                backUp(onFirstChunk(() -> assertThat(cli(ExitCode.OK, "prune", directory, "--keep", 1))
+                        .contains("may still be running"))),
+                "points");
+
+        List<String> kept = List.of(repository().list().complete().getLast());
+        assertThatThrownBy(() -> backUp(onFirstChunk(() -> repository().prune(1, true))))
+                .hasMessageContaining("was pruned");
+        assertThat(repository().list()).isEqualTo(new BackupRepository.Listing(kept, List.of()));
+        cli(ExitCode.OK, "verify", directory);
+    }
+
+    @Test
+    void interruptedBackupIsNeverRestored() {
+        fill("points", 0, 500);
+        assertThatThrownBy(() -> backUp(onFirstChunk(BackupTest::crash))).hasMessage("crash");
+        assertThat(cli(ExitCode.OK, "list", directory)).contains("incomplete");
+        assertThat(cli(ExitCode.CONFIGURATION, "restore", directory)).contains("no complete backup");
+        cli(ExitCode.CONFIGURATION, "verify", directory);
+
+        repository().begin(Instant.parse("2999-01-01T00:00:00Z"));
+        Manifest complete = backUp();
+        assertThat(repository().prune(1, false).deleted()).hasSize(2);
+        assertThat(repository().chunkSizes().keySet()).allMatch(key -> key.contains(complete.id()));
+    }
+
+    @Test
+    void restoreReplacesOnlyOnRequestAndWhenComplete() {
+        fill("points", 0, 500);
+        Manifest manifest = backUp();
+        fill("points", 500, 600);
+        client.updateAliases(AliasAction.create("current", "points"));
+        assertThat(cli(ExitCode.REJECTED, "restore", directory, "-e", endpoint()))
+                .contains("--overwrite");
+        assertThat(cli(ExitCode.REJECTED, "restore", directory, "--collection", "pints"))
+                .contains("[points]");
+        assertThatThrownBy(() ->
+                        new Restorer(client, onFirstChunk(BackupTest::crash), true).restore(manifest.collections()))
+                .hasMessage("crash");
+        assertThat(client.listCollections()).hasSize(2);
+        assertThat(backUp().points()).isEqualTo(600);
+
+        cli(ExitCode.OK, "restore", directory, "--id", manifest.id(), "--overwrite", "-e", endpoint());
+        assertThat(client.listCollections()).hasSize(1);
+        assertThat(contents("current")).hasSize(500);
+    }
+
+    @Test
+    void nameThatKeepsMovingToNewCollectionsFailsTheBackup() {
+        AtomicInteger generation = new AtomicInteger();
+        Runnable switchAlias = () -> {
+            String name = "points-" + generation.incrementAndGet();
+            fill(name, 0, 1);
+            client.updateAliases(AliasAction.create("current", name));
+        };
+        switchAlias.run();
+        assertThatThrownBy(() -> backUp(onEachChunk(switchAlias))).hasMessageContaining("'current'");
+        assertThat(repository().list().complete()).isEmpty();
+    }
+
+    @Test
+    void nothingIsReplacedUnlessEveryCollectionIsComplete() {
+        fill("first", 0, 1);
+        fill("second", 0, 1);
+        Manifest manifest = backUp();
+        fill("first", 1, 2);
+        BackupRepository disturbed = onEachChunk(() -> client.listCollections().stream()
+                .filter(collection -> Restorer.isStagingName(collection.name()))
+                .skip(1)
+                .forEach(collection -> fill(collection.name(), 1, 2)));
+        assertThatThrownBy(() -> new Restorer(client, disturbed, true).restore(manifest.collections()))
+                .hasMessageContaining("has 2 points, but the backup of 'second' has 1");
+        assertThat(client.listCollections()).extracting(CollectionInfo::points).containsExactly(2L, 1L);
+    }
+
+    @Test
+    void replacedCollectionIsDroppedLastAndAnInterruptedSwitchIsCompleted() {
+        fill("points", 0, 1);
+        Manifest manifest = backUp();
+        client.updateAliases(AliasAction.create("current", "points"));
+        Position start =
+                new Position(0, client.admin().status().groups().getFirst().commitIndex() + 1);
+        new Restorer(client, repository(), true).restore(manifest.collections());
+        List<Change> steps = new ArrayList<>();
+        ChangeFeed feed = client.changes(start);
+        Wait.until("the drop", () -> {
+            steps.addAll(feed.poll(TIMEOUT));
+            return steps.stream().anyMatch(step -> step.kind() == Change.Kind.DROPPED);
+        });
+        assertThat(steps)
+                .extracting(step -> step.kind().name())
+                .containsExactly("CREATED", "RENAMED", "RENAMED", "ALIASES_CHANGED", "DROPPED");
+
+        // The state after the first rename.
+        fill("points", 1, 2).rename(steps.get(1).name());
+        assertThat(backUp().points()).isEqualTo(2);
+        new Restorer(client, repository(), true).restore(manifest.collections());
+        assertThat(client.listCollections()).hasSize(1);
+        assertThat(contents("current")).hasSize(1);
+    }
+
+    @Test
+    void corruptChunkIsNeitherSharedNorKeptInPlaceOfAnIntactBackup() throws IOException {
+        fill("points", 0, 20);
+        backUp();
+        flipBit(BackupWriter.create(client, repository(), true)
+                .chunks()
+                .toList()
+                .getFirst()
+                .key());
+        assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 1)).contains("corrupt");
+        assertThat(repository().list().complete()).hasSize(2);
+        assertRestores(backUp(), "points");
+    }
+
+    @Test
+    void damageIsDetected() throws IOException {
+        fill("points", 0, 20);
+        Manifest manifest = backUp();
+        dropAll();
+        String chunk = manifest.chunks().toList().getFirst().key();
+        for (String key : List.of(chunk, "backups/" + manifest.id() + ".manifest")) {
+            flipBit(key);
+            assertThat(cli(ExitCode.CHECK_FAILED, "verify", directory)).contains("corrupt");
+            cli(ExitCode.FAULT, "restore", directory, "-e", endpoint());
+            assertThat(client.listCollections()).isEmpty();
+        }
+        fill("points", 0, 20);
+        Files.delete(directory.resolve(BackupWriter.create(client, repository(), true)
+                .chunks()
+                .toList()
+                .getFirst()
+                .key()));
+        assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 1)).contains("missing");
+        assertRestores(backUp(), "points");
+        assertThatThrownBy(
+                        () -> ManifestCodec.decode("x", "grape-backup 2 00000000\n".getBytes(StandardCharsets.UTF_8)))
+                .hasMessageContaining("has format 2");
+    }
+
+    @Test
+    void backupWithoutItsMarkerIsReportedAndKept() throws IOException {
+        fill("points", 0, 20);
+        backUp();
+        fill("points", 20, 40);
+        Manifest latest = backUp();
+        Path marker = directory.resolve("backups/" + latest.id() + ".started");
+        Files.delete(marker);
+
+        assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 7)).contains(".started is missing");
+        assertThat(cli(ExitCode.CHECK_FAILED, "verify", directory)).contains(latest.id() + "  corrupt");
+        cli(ExitCode.FAULT, "restore", directory, "--overwrite", "-e", endpoint());
+
+        Files.createFile(marker);
+        assertRestores(latest, "points");
+    }
+
+    @Test
+    void pruneKeepsTheChunksIfItFindsNoBackup() throws IOException {
+        fill("points", 0, 20);
+        backUp();
+        Files.move(directory.resolve("backups"), directory.resolve("not-copied-yet"));
+
+        cli(ExitCode.CONFIGURATION, "prune", directory, "--keep", 7);
+        assertThat(repository().chunkSizes()).isNotEmpty();
+    }
+
+    @Test
+    void backupAfterACorruptManifestCopiesEverything() throws IOException {
+        fill("points", 0, 20);
+        flipBit("backups/" + backUp().id() + ".manifest");
+        assertRestores(backUp(), "points");
+    }
+
+    @Test
+    void invalidLocationsAreRejected() {
+        assertThat(cli(ExitCode.CONFIGURATION, "list", "gs://bucket")).contains("not supported");
+        assertThat(cli(ExitCode.CONFIGURATION, "list", "s3://")).contains("no bucket");
+        assertThat(cli(ExitCode.CONFIGURATION, "list", "s3://b", "--s3-endpoint", "host:1"))
+                .contains("not a URL");
+        assertThat(cli(ExitCode.CONFIGURATION, "list", directory.resolve("mistyped")))
+                .contains("is not a directory");
+        cli(ExitCode.USAGE, "list", directory, "--s3-endpoint", "http://localhost");
+        cli(ExitCode.CONFIGURATION, "prune", directory, "--keep", 1);
+    }
+
+    @Test
+    void nodesRejectInvalidRowsWithValidChecksums() {
+        CollectionInfo target = client.createCollection(
+                "target",
+                CollectionSchema.of(1, Metric.COSINE)
+                        .withVector("sparse", VectorSpec.sparse())
+                        .withVector("multi", VectorSpec.multi(2, Metric.DOT)));
+        int sparse = target.schema().column("sparse").id();
+        int multi = target.schema().column("multi").id();
+        EncodedRow damaged = row(0, 1);
+        damaged.bytes().put(damaged.length() - 1, (byte) 0);
+        for (EncodedRow invalid : List.of(
+                damaged,
+                row(0, Float.NaN),
+                row(0, 5),
+                row(0, 1, 1),
+                row(0),
+                row(sparse, 1),
+                row(sparse, 2, 1, 1, 1),
+                row(sparse, 1, Float.NaN),
+                row(multi, 1),
+                row(multi),
+                row(3, 1),
+                row(Row.PAYLOAD, 1),
+                row(Row.PAYLOAD))) {
+            assertThatThrownBy(() -> client.rows(target).write(List.of(invalid)))
+                    .isInstanceOfSatisfying(
+                            GrapeException.class,
+                            failure -> assertThat(ExitCode.of(failure.code())).isEqualTo(ExitCode.REJECTED));
+        }
+        CountResult before = client.on(target).count(Filter.all());
+        assertThat(before.points()).isZero();
+        client.rows(target).write(List.of(row(0, 1)));
+        assertThat(client.on(target)
+                        .scroll(ScrollRequest.all())
+                        .points()
+                        .getFirst()
+                        .version())
+                .isLessThan(Long.MAX_VALUE);
+        assertThat(before.positions().stream()
+                        .flatMap(position -> client.changes(position).readAsync(position).join().changes().stream()))
+                .extracting(Change::kind)
+                .containsExactly(Change.Kind.RESTORED);
+    }
+
+    private static EncodedRow row(int columnId, float... words) {
+        ByteBuffer value = ByteBuffer.allocate(words.length * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        value.asFloatBuffer().put(words);
+        return new DecodedRow(PointId.of(1), Long.MAX_VALUE, Map.of(columnId, value)).encode();
+    }
+
+    private void flipBit(String key) throws IOException {
+        byte[] bytes = Files.readAllBytes(directory.resolve(key));
+        bytes[100] ^= 1;
+        Files.write(directory.resolve(key), bytes);
+    }
+
+    private static void crash() {
+        throw new IllegalStateException("crash");
+    }
+
+    /** Uses another client, so that the shard table of the first becomes stale. */
+    private static void migrate(int shard) {
+        try (GrapeClient admin = GrapeClient.connect(ClientConfig.of(endpoint()))) {
+            int destination = 3 - admin.shards().table().groupOf(shard);
+            admin.shards().withTimeout(TIMEOUT).move(shard, destination);
+            Wait.until("the migration", () -> admin.shards().table().groupOf(shard) == destination);
+        }
+    }
+
+    private static CollectionClient fill(String name, int from, int to) {
+        CollectionClient collection = client.on(client.createCollection(name, 16, Metric.DOT));
+        collection.upsert(IntStream.range(from, to)
+                .mapToObj(id -> Point.of(id, Arrays.copyOf(new float[] {id, 1}, 16)))
+                .toList());
+        return collection;
+    }
+
+    private static List<Point> contents(String name) {
+        List<Point> points = new ArrayList<>();
+        for (Hit hit : client.on(name)
+                .scrollAll(ScrollRequest.all()
+                        .limit(1000)
+                        .withPayload(PayloadSelector.ALL)
+                        .withVectors(VectorSelector.ALL))) {
+            points.add(new Point(hit.id(), hit.vectors(), hit.payload()));
+        }
+        return points;
+    }
+
+    private void assertRestores(Manifest manifest, String name) {
+        new Restorer(client, repository(), false)
+                .restore(List.of(repository().manifest(manifest.id()).select(name, "copy")));
+        assertThat(contents("copy")).isNotEmpty().isEqualTo(contents(name));
+    }
+
+    private Manifest backUp() {
+        return backUp(repository());
+    }
+
+    private static Manifest backUp(BackupRepository repository) {
+        return BackupWriter.create(client, repository, false, CHUNK_BYTES);
+    }
+
+    private BackupRepository repository() {
+        return BackupRepository.open(directory.toString(), null);
+    }
+
+    /** Returns a repository that runs an action before a chunk is first read or written. */
+    private BackupRepository onFirstChunk(Runnable action) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        return onEachChunk(() -> {
+            if (isFirst.getAndSet(false)) {
+                action.run();
+            }
+        });
+    }
+
+    private BackupRepository onEachChunk(Runnable action) {
+        ObjectStore files = new DirectoryStore(directory);
+        Object store = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (_, method, arguments) -> {
+                    if (arguments != null && arguments[0].toString().startsWith("chunks/")) {
+                        action.run();
+                    }
+                    return method.invoke(files, arguments);
+                });
+        return new BackupRepository((ObjectStore) store, directory.toString());
+    }
+
+    private static String endpoint() {
+        return NODES.getFirst().config().endpoint();
+    }
+
+    private static String cli(int exitCode, Object... arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        String[] words = Stream.concat(
+                        Stream.of("backup"), Arrays.stream(arguments).map(Object::toString))
+                .toArray(String[]::new);
+        assertThat(GrapeCli.run(writer, writer, words)).as("%s", output).isEqualTo(exitCode);
+        return output.toString();
+    }
+}

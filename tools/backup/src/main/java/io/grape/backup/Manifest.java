@@ -1,0 +1,100 @@
+package io.grape.backup;
+
+import io.grape.client.RowTransfer;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.model.schema.CollectionDefinition;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of one backup. Immutable.
+ *
+ * @param id the backup's id, which sorts by the time of its start
+ * @param clusterUid the cluster that was backed up, or {@link #UNKNOWN_CLUSTER}
+ * @param collections the collections that existed when it finished
+ */
+public record Manifest(String id, String clusterUid, List<Entry> collections) {
+    /** Stands for the UID of a cluster in which a node, or the backup command, was of release 0.2.0. */
+    public static final String UNKNOWN_CLUSTER = "unknown";
+
+    /**
+     * One collection.
+     *
+     * @param definition its name, aliases and schema
+     * @param ranges consecutive ranges that cover all ids
+     */
+    public record Entry(CollectionDefinition definition, List<Range> ranges) {
+        /** Returns the number of points. */
+        public long points() {
+            return ranges.stream().mapToLong(range -> range.digest().rows()).sum();
+        }
+    }
+
+    /**
+     * The points from the end of the previous range up to an id.
+     *
+     * @param until first id after the range, or {@link RowTransfer#UNBOUNDED}
+     * @param digest digest of the points
+     * @param chunks none if there are no points; otherwise a base, and possibly a patch to it
+     */
+    public record Range(PointId until, RowTransfer.Digest digest, List<Chunk> chunks) {}
+
+    /**
+     * A stored sequence of rows.
+     *
+     * @param key location in the repository
+     * @param bytes size
+     * @param checksum CRC32C
+     */
+    public record Chunk(String key, int bytes, long checksum) {}
+
+    /** Returns the number of points. */
+    public long points() {
+        return collections.stream().mapToLong(Entry::points).sum();
+    }
+
+    /** Returns the size of all chunks, including those shared with other backups. */
+    public long bytes() {
+        return chunks().mapToLong(Chunk::bytes).sum();
+    }
+
+    /** Returns the size of the chunks that this backup wrote. */
+    public long addedBytes() {
+        return chunks().filter(chunk -> chunk.key().contains(id))
+                .mapToLong(Chunk::bytes)
+                .sum();
+    }
+
+    /**
+     * Returns the collection with a name or alias.
+     *
+     * @param newName replaces its name and aliases, unless null
+     * @throws GrapeException with {@code UNKNOWN_COLLECTION}
+     */
+    public Entry select(String name, @Nullable String newName) {
+        for (Entry entry : collections) {
+            if (entry.definition().names().contains(name)) {
+                return newName == null
+                        ? entry
+                        : new Entry(entry.definition().name(newName).aliases(List.of()), entry.ranges());
+            }
+        }
+        throw new GrapeException(
+                ErrorCode.UNKNOWN_COLLECTION,
+                "backup " + id + " has no collection '" + name + "'; use one of "
+                        + collections.stream()
+                                .map(entry -> entry.definition().name())
+                                .toList());
+    }
+
+    Stream<Range> ranges() {
+        return collections.stream().flatMap(entry -> entry.ranges().stream());
+    }
+
+    Stream<Chunk> chunks() {
+        return ranges().flatMap(range -> range.chunks().stream());
+    }
+}

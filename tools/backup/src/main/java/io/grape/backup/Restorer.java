@@ -1,0 +1,175 @@
+package io.grape.backup;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.Names;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Restores collections into a running cluster. They are loaded under staging names and renamed once all are complete.
+ * The collections that they replace are dropped last, so an interruption destroys nothing. Not thread-safe.
+ */
+public final class Restorer {
+    private static final String STAGING_PREFIX = "_restoring-";
+    private static final String REPLACED_PREFIX = "_replaced-";
+
+    /** One chunk is read while another is written. More would only queue in the leaders. */
+    private static final int CONCURRENT_CHUNKS = 2;
+
+    private final GrapeClient client;
+    private final BackupRepository repository;
+    private final boolean mayOverwrite;
+
+    /** @param mayOverwrite whether to replace existing collections and move existing aliases */
+    public Restorer(GrapeClient client, BackupRepository repository, boolean mayOverwrite) {
+        this.client = client;
+        this.repository = repository;
+        this.mayOverwrite = mayOverwrite;
+    }
+
+    static boolean isStagingName(String name) {
+        return name.matches(STAGING_PREFIX + "[0-9a-f]{16}");
+    }
+
+    /**
+     * Restores collections with the names and aliases in their definitions.
+     *
+     * @throws GrapeException with {@code COLLECTION_EXISTS} if a name is in use, or if the cluster or the storage fails
+     */
+    public void restore(List<Manifest.Entry> entries) {
+        checkNames(entries);
+        List<CollectionInfo> staged = new ArrayList<>();
+        try {
+            for (Manifest.Entry entry : entries) {
+                // The name is predictable, so that a repeated restore removes what an interrupted one left.
+                String name = STAGING_PREFIX + hashOfName(entry);
+                client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
+                staged.add(client.createNewCollection(name, entry.definition().schema()));
+                load(entry, staged.getLast());
+            }
+            for (int i = 0; i < entries.size(); i++) {
+                checkCount(entries.get(i), staged.get(i));
+            }
+            checkNames(entries);
+        } catch (GrapeException failure) {
+            discard(staged, failure);
+            throw failure;
+        }
+        try {
+            publish(entries, staged);
+        } catch (GrapeException failure) {
+            throw new GrapeException(
+                    failure.code(),
+                    failure.getMessage()
+                            + ". Some collections may have been restored, and their previous contents renamed to "
+                            + REPLACED_PREFIX + "*; repeat the restore with --overwrite",
+                    failure);
+        }
+    }
+
+    private static String hashOfName(Manifest.Entry entry) {
+        return "%016x".formatted(Names.hash(entry.definition().name()));
+    }
+
+    private void checkNames(List<Manifest.Entry> entries) {
+        Map<String, String> owners = new HashMap<>();
+        client.listCollections()
+                .forEach(collection ->
+                        collection.definition().names().forEach(name -> owners.put(name, collection.name())));
+        for (Manifest.Entry entry : entries) {
+            for (String name : entry.definition().names()) {
+                String owner = owners.get(name);
+                boolean isAliasInCluster = !name.equals(owner);
+                boolean isAliasInBackup = !name.equals(entry.definition().name());
+                boolean isSameKind = isAliasInCluster == isAliasInBackup;
+                if (owner != null && !(mayOverwrite && isSameKind)) {
+                    throw new GrapeException(
+                            ErrorCode.COLLECTION_EXISTS,
+                            (isAliasInCluster ? "alias '" : "collection '") + name
+                                    + "' already exists, so nothing was restored; "
+                                    + (isSameKind ? "replace it with --overwrite" : "delete it")
+                                    + ", or choose another name with --collection and --as");
+                }
+            }
+        }
+    }
+
+    private void load(Manifest.Entry entry, CollectionInfo target) {
+        try (TaskWindow<Manifest.Range> tasks = new TaskWindow<>(CONCURRENT_CHUNKS)) {
+            for (Manifest.Range range : entry.ranges()) {
+                tasks.submit(() -> {
+                    client.rows(target)
+                            .write(Rows.renumberColumns(
+                                    repository.read(range), entry.definition().schema(), target.schema()));
+                    return range;
+                });
+            }
+            tasks.finish();
+        }
+    }
+
+    private void discard(List<CollectionInfo> staged, GrapeException cause) {
+        try {
+            for (CollectionInfo collection : staged) {
+                client.findCollection(collection.name())
+                        .filter(current -> current.id() == collection.id())
+                        .ifPresent(current -> client.dropCollection(current.name()));
+            }
+        } catch (GrapeException failure) {
+            throw new GrapeException(
+                    cause.code(),
+                    cause.getMessage() + ". Collections named " + STAGING_PREFIX
+                            + "* remain; repeat the restore or drop them",
+                    failure);
+        }
+    }
+
+    private void checkCount(Manifest.Entry entry, CollectionInfo staged) {
+        String name = entry.definition().name();
+        long points = client.on(staged).count(Filter.all()).points();
+        if (points != entry.points()) {
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT,
+                    staged.name() + " has " + points + " points, but the backup of '" + name + "' has " + entry.points()
+                            + "; stop other writes to it and repeat the restore");
+        }
+    }
+
+    private void publish(List<Manifest.Entry> entries, List<CollectionInfo> staged) {
+        List<CollectionInfo> existing = mayOverwrite ? client.listCollections() : List.of();
+        Set<String> restoredNames = new HashSet<>();
+        entries.forEach(entry -> restoredNames.addAll(entry.definition().names()));
+        List<CollectionInfo> replaced = new ArrayList<>();
+        for (int i = 0; i < entries.size(); i++) {
+            String name = entries.get(i).definition().name();
+            String prefix = REPLACED_PREFIX + hashOfName(entries.get(i)) + "-";
+            Set<String> aliases = new TreeSet<>(entries.get(i).definition().aliases());
+            for (CollectionInfo old : existing) {
+                // A collection with the prefix was renamed by an earlier restore that was interrupted.
+                if (old.name().equals(name) || (old.name().startsWith(prefix) && !restoredNames.contains(old.name()))) {
+                    replaced.add(client.on(old).rename(prefix + old.id()));
+                    old.aliases().stream()
+                            .filter(alias -> !restoredNames.contains(alias))
+                            .forEach(aliases::add);
+                }
+            }
+            client.on(staged.get(i)).rename(name);
+            if (!aliases.isEmpty()) {
+                client.updateAliases(aliases.stream()
+                        .map(alias -> AliasAction.create(alias, name))
+                        .toList());
+            }
+        }
+        replaced.forEach(old -> client.dropCollection(old.name()));
+    }
+}

@@ -1,0 +1,237 @@
+package io.grape.ingest;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.DurableFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonEncoding;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/**
+ * Durable progress of an import. All batches before the checkpoint are committed. Later writes have deterministic
+ * sequence numbers, so the cluster can deduplicate them when they are resent.
+ *
+ * <p>Batches are numbered from 0 in file order, and each produces at most one write per lane.
+ *
+ * @param fingerprint fingerprint of the {@link IngestPlan}
+ * @param replaced points of the committed batches and rows that replaced another
+ * @param identity client id and sequence numbering used for writes
+ * @param batches number of leading batches that are fully committed
+ * @param position file position after those batches
+ * @param committedRows rows beyond that position that were committed under an earlier client id
+ */
+record IngestCheckpoint(
+        String fingerprint,
+        long replaced,
+        Identity identity,
+        long batches,
+        Boundary position,
+        CommittedRows committedRows) {
+    private static final List<String> NUMERIC_FIELDS = List.of(
+            "clientId",
+            "lanes",
+            "firstBatch",
+            "batches",
+            "rows",
+            "points",
+            "rejected",
+            "rejectsLength",
+            "doneFrom",
+            "replaced");
+
+    /**
+     * A client id and the parameters that determine its sequence numbers.
+     *
+     * @param clientId unique client id; never reused
+     * @param lanes number of {@link IngestLanes lanes}, or 0 before the first write
+     * @param ownershipDigest digest of the shard assignment that defines the lanes
+     * @param firstBatch first batch written with this client id
+     */
+    record Identity(long clientId, int lanes, String ownershipDigest, long firstBatch) {}
+
+    /**
+     * Cumulative counts at the end of a batch.
+     *
+     * @param rows rows read
+     * @param points points in all batches so far
+     * @param rejected rows rejected
+     * @param rejectsLength length of the rejects file in bytes
+     */
+    record Boundary(long rows, long points, long rejected, long rejectsLength) {
+        static final Boundary NONE = new Boundary(0, 0, 0, 0);
+    }
+
+    /**
+     * Rows that are already committed and must be skipped.
+     *
+     * @param firstRow row number of bit 0
+     * @param rows one bit per row, set if the row is committed; never modified
+     */
+    record CommittedRows(long firstRow, BitSet rows) {
+        static final CommittedRows NONE = new CommittedRows(0, new BitSet(0));
+
+        boolean contains(long row) {
+            return row >= firstRow && row - firstRow < rows.length() && rows.get((int) (row - firstRow));
+        }
+
+        /** Returns the subset at or after the given row. */
+        CommittedRows startingAt(long row) {
+            int skipped = Math.clamp(row - firstRow, 0, Integer.MAX_VALUE);
+            return new CommittedRows(row, skipped >= rows.length() ? new BitSet(0) : rows.get(skipped, rows.length()));
+        }
+    }
+
+    static IngestCheckpoint initial(String fingerprint, long clientId) {
+        return new IngestCheckpoint(
+                fingerprint, 0, new Identity(clientId, 0, "", 0), 0, Boundary.NONE, CommittedRows.NONE);
+    }
+
+    long clientId() {
+        return identity.clientId();
+    }
+
+    long rows() {
+        return position.rows();
+    }
+
+    long points() {
+        return position.points();
+    }
+
+    /** Returns the sequence number of a batch's write in the given lane. */
+    long sequenceOf(long batch, int lane) {
+        return (batch - identity.firstBatch()) * identity.lanes() + lane + 1;
+    }
+
+    /** Returns a copy with the same progress and an unused client id. */
+    IngestCheckpoint withNewClientId(long newClientId) {
+        return new IngestCheckpoint(
+                fingerprint,
+                replaced,
+                new Identity(newClientId, 0, "", batches),
+                batches,
+                position,
+                committedRows.startingAt(position.rows()));
+    }
+
+    /** Returns a copy bound to the given lanes, which must be {@linkplain #isCompatibleWith compatible}. */
+    IngestCheckpoint withLanes(IngestLanes lanes) {
+        return new IngestCheckpoint(
+                fingerprint,
+                replaced,
+                new Identity(identity.clientId(), lanes.count(), lanes.digest(), identity.firstBatch()),
+                batches,
+                position,
+                committedRows);
+    }
+
+    /** Returns whether the client id is unused, or was used with the same lanes. */
+    boolean isCompatibleWith(IngestLanes lanes) {
+        return identity.lanes() == 0 || identity.ownershipDigest().equals(lanes.digest());
+    }
+
+    /** Returns a copy advanced by one batch. */
+    IngestCheckpoint advance(Boundary end, long batchReplaced) {
+        return new IngestCheckpoint(fingerprint, replaced + batchReplaced, identity, batches + 1, end, committedRows);
+    }
+
+    /** Atomically and durably replaces the checkpoint file. */
+    void save(Path file) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator json =
+                new JsonFactory().createGenerator(ObjectWriteContext.empty(), bytes, JsonEncoding.UTF8)) {
+            json.writeStartObject();
+            json.writeStringProperty("fingerprint", fingerprint);
+            json.writeNumberProperty("replaced", replaced);
+            json.writeNumberProperty("clientId", identity.clientId());
+            json.writeNumberProperty("lanes", identity.lanes());
+            json.writeStringProperty("owners", identity.ownershipDigest());
+            json.writeNumberProperty("firstBatch", identity.firstBatch());
+            json.writeNumberProperty("batches", batches);
+            json.writeNumberProperty("rows", position.rows());
+            json.writeNumberProperty("points", position.points());
+            json.writeNumberProperty("rejected", position.rejected());
+            json.writeNumberProperty("rejectsLength", position.rejectsLength());
+            json.writeNumberProperty("doneFrom", committedRows.firstRow());
+            json.writeStringProperty(
+                    "done",
+                    Base64.getEncoder().encodeToString(committedRows.rows().toByteArray()));
+            json.writeEndObject();
+        }
+        Path directory = file.toAbsolutePath().getParent();
+        DurableFile.replace(
+                directory == null ? Path.of("/") : directory,
+                String.valueOf(file.getFileName()),
+                ByteBuffer.wrap(bytes.toByteArray()));
+    }
+
+    /**
+     * Reads a checkpoint written by {@link #save}.
+     *
+     * @throws GrapeException with {@code DATA_CORRUPT} if the file is malformed
+     */
+    static IngestCheckpoint load(Path file) throws IOException {
+        try (JsonParser tokens = new JsonFactory().createParser(ObjectReadContext.empty(), Files.readAllBytes(file))) {
+            return parse(tokens, file);
+        } catch (JacksonException malformed) {
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT,
+                    file + ": invalid import state file: " + malformed.getOriginalMessage(),
+                    malformed);
+        } catch (IllegalArgumentException malformed) {
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT, file + ": invalid import state file: " + malformed, malformed);
+        }
+    }
+
+    private static IngestCheckpoint parse(JsonParser tokens, Path file) {
+        String fingerprint = "";
+        String ownershipDigest = "";
+        byte[] committedRows = {};
+        long[] numbers = new long[NUMERIC_FIELDS.size()];
+        int fieldCount = 0;
+        tokens.nextToken();
+        while (tokens.nextToken() == JsonToken.PROPERTY_NAME) {
+            String name = tokens.currentName();
+            tokens.nextToken();
+            switch (name) {
+                case "fingerprint" -> fingerprint = tokens.getString();
+                case "owners" -> ownershipDigest = tokens.getString();
+                case "done" -> committedRows = Base64.getDecoder().decode(tokens.getString());
+                default -> {
+                    if (NUMERIC_FIELDS.contains(name)) {
+                        numbers[NUMERIC_FIELDS.indexOf(name)] = tokens.getLongValue();
+                        fieldCount++;
+                    }
+                }
+            }
+        }
+        boolean isComplete = fieldCount == numbers.length && !fingerprint.isEmpty();
+        if (!isComplete || numbers[3] < numbers[2] || numbers[1] < 0 || numbers[1] > IngestLanes.MAX_LANES) {
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT,
+                    file
+                            + ": invalid import state file: a field is missing or out of range; use --restart to start over");
+        }
+        return new IngestCheckpoint(
+                fingerprint,
+                numbers[9],
+                new Identity(numbers[0], (int) numbers[1], ownershipDigest, numbers[2]),
+                numbers[3],
+                new Boundary(numbers[4], numbers[5], numbers[6], numbers[7]),
+                new CommittedRows(numbers[8], BitSet.valueOf(committedRows)));
+    }
+}

@@ -1,0 +1,82 @@
+package io.grape.ingest;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.shards.ShardTable;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * Partitions points into lanes, one for each group that owns shards in a given shard table. The points of a batch
+ * that share a lane form one write, and the lane index is part of that write's sequence number. Immutable.
+ */
+final class IngestLanes {
+    /** Largest lane count for which two batches fit in the cluster's deduplication window. */
+    static final int MAX_LANES = 128;
+
+    private final ShardTable table;
+    private final int[] laneByGroup;
+    private final int count;
+    private final String digest;
+
+    private IngestLanes(ShardTable table, int[] laneByGroup, int count, String digest) {
+        this.table = table;
+        this.laneByGroup = laneByGroup;
+        this.count = count;
+        this.digest = digest;
+    }
+
+    /**
+     * Creates the lanes for a shard table.
+     *
+     * @param table current shard assignment
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if more than {@value #MAX_LANES} groups own shards
+     */
+    static IngestLanes of(ShardTable table) {
+        int[] owners = new int[table.shardCount()];
+        for (int shard = 0; shard < owners.length; shard++) {
+            owners[shard] = table.groupOf(shard);
+        }
+        int[] groups = Arrays.stream(owners).distinct().sorted().toArray();
+        if (groups.length > MAX_LANES) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the cluster has " + groups.length + " data groups, but grape ingest supports at most "
+                            + MAX_LANES);
+        }
+        int[] laneByGroup = new int[groups[groups.length - 1] + 1];
+        for (int lane = 0; lane < groups.length; lane++) {
+            laneByGroup[groups[lane]] = lane;
+        }
+        return new IngestLanes(table, laneByGroup, groups.length, digest(owners));
+    }
+
+    private static String digest(int[] owners) {
+        ByteBuffer bytes = ByteBuffer.allocate(owners.length * Integer.BYTES);
+        bytes.asIntBuffer().put(owners);
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes.array());
+            return HexFormat.of().formatHex(digest, 0, 16);
+        } catch (NoSuchAlgorithmException ex) {
+            throw new IllegalStateException("SHA-256 is not available", ex);
+        }
+    }
+
+    /** Returns the number of lanes. */
+    int count() {
+        return count;
+    }
+
+    /** Returns a digest that identifies the shard assignment. */
+    String digest() {
+        return digest;
+    }
+
+    /** Returns the lane of a point. */
+    int laneOf(int collectionId, long idHigh, long idLow) {
+        return laneByGroup[table.groupOf(table.shardOf(collectionId, idHigh, idLow))];
+    }
+}

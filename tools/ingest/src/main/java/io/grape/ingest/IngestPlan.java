@@ -1,0 +1,27 @@
+package io.grape.ingest;
+
+import io.grape.ingest.format.Inputs;
+import io.grape.mapping.Ids;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The inputs that determine how files are parsed and batched. Equal plans produce identical batches.
+ *
+ * @param inputs input files
+ * @param firstIds number of the first row by file identity; rows without ids in other files get UUIDs
+ * @param maxBatchPoints maximum points per write
+ */
+record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) {
+    /**
+     * Returns a digest of the plan. A run can resume only if the digest is unchanged.
+     *
+     * @param collectionId current collection id, included to detect a collection that was dropped and recreated
+     */
+    String fingerprint(int collectionId) {
+        return Ids.hash(inputs.identity() + "\n" + inputs.options() + "\n" + new TreeMap<>(firstIds) + "\n"
+                        + maxBatchPoints + "\n" + collectionId)
+                .toString();
+    }
+}

@@ -1,0 +1,111 @@
+package io.grape.ingest;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Displays an import's progress, throughput and estimated time remaining. Redraws one line on a terminal, and
+ * otherwise prints a line every ten seconds. Not thread-safe.
+ */
+public final class IngestProgress {
+    private static final int BAR_WIDTH = 30;
+    private static final long TERMINAL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long PLAIN_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final PrintWriter out;
+    private final boolean isTerminal;
+    private final long startNs;
+    private long lastPrintNs;
+    private double startFraction = -1;
+    private boolean isLineOpen;
+
+    /**
+     * @param out destination for progress output
+     * @param isTerminal whether the line can be redrawn in place
+     * @param startNs monotonic start time of the import
+     */
+    public IngestProgress(PrintWriter out, boolean isTerminal, long startNs) {
+        this.out = out;
+        this.isTerminal = isTerminal;
+        this.startNs = startNs;
+        this.lastPrintNs = startNs;
+    }
+
+    /**
+     * Prints progress if the refresh interval has elapsed.
+     *
+     * @param nowNs current monotonic time
+     * @param fraction fraction of the file read, 0 to 1
+     * @param points points committed in this run
+     * @param rejected number of rejected rows
+     */
+    public void update(long nowNs, double fraction, long points, long rejected) {
+        if (startFraction < 0) {
+            startFraction = fraction;
+        }
+        if (nowNs - lastPrintNs < (isTerminal ? TERMINAL_INTERVAL_NS : PLAIN_INTERVAL_NS)) {
+            return;
+        }
+        lastPrintNs = nowNs;
+        String line = formatLine(nowNs, fraction, points, rejected);
+        if (isTerminal) {
+            out.print("\r" + line + "\u001b[K");
+            isLineOpen = true;
+        } else {
+            out.println(line);
+        }
+        out.flush();
+    }
+
+    /** Returns a display for a later phase, with its own rate and remaining time. */
+    IngestProgress nextPhase(long nowNs) {
+        return new IngestProgress(out, isTerminal, nowNs);
+    }
+
+    /** Prints a line of information. */
+    void note(String line) {
+        out.println(line);
+        out.flush();
+    }
+
+    /** Formats the progress line. */
+    String formatLine(long nowNs, double fraction, long points, long rejected) {
+        double seconds = (nowNs - startNs) / 1e9;
+        double completedFraction = fraction - startFraction;
+        String eta = completedFraction <= 0
+                ? "?"
+                : formatDuration(Duration.ofSeconds(Math.round(seconds * (1 - fraction) / completedFraction)));
+        int filled = (int) Math.round(fraction * BAR_WIDTH);
+        return String.format(
+                Locale.ROOT,
+                "[%s%s] %5.1f %%  %,d points  %,.0f/s  %s left%s",
+                "#".repeat(filled),
+                ".".repeat(BAR_WIDTH - filled),
+                fraction * 100,
+                points,
+                points / seconds,
+                eta,
+                rejected == 0 ? "" : String.format(Locale.ROOT, "  %,d rejected", rejected));
+    }
+
+    private static String formatDuration(Duration duration) {
+        return duration.toHours() > 0
+                ? String.format(
+                        Locale.ROOT,
+                        "%d:%02d:%02d",
+                        duration.toHours(),
+                        duration.toMinutesPart(),
+                        duration.toSecondsPart())
+                : String.format(Locale.ROOT, "%d:%02d", duration.toMinutes(), duration.toSecondsPart());
+    }
+
+    /** Terminates the progress line, if one is being redrawn. */
+    public void finish() {
+        if (isLineOpen) {
+            out.println();
+            out.flush();
+        }
+    }
+}

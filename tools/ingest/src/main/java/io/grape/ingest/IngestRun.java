@@ -1,0 +1,265 @@
+package io.grape.ingest;
+
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.ingest.format.Inputs;
+import io.grape.mapping.VectorField;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Imports a file into a collection, resuming from a checkpoint if there is one and retrying when shards migrate. Not
+ * thread-safe.
+ *
+ * @param config supplies a new client configuration for each connection
+ * @param request file and destination
+ * @param settings throughput and checkpoint settings
+ */
+public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, IngestSettings settings) {
+    /** Requests must not time out before the run does, or a later batch would take the abandoned batch's slot. */
+    private static final Duration NO_TIMEOUT = Duration.ofDays(3650);
+
+    private static final int PROBE_REQUEST_SLOTS = 2;
+    private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Policy for resuming an interrupted import. */
+    public enum Resume {
+        /** Resume if a checkpoint exists. */
+        IF_PRESENT,
+        /** Resume, and fail if no checkpoint exists. */
+        REQUIRED,
+        /** Ignore any checkpoint and start from the first row. */
+        NEVER
+    }
+
+    /**
+     * Describes an import.
+     *
+     * @param inputs input files
+     * @param collection destination collection name
+     * @param create whether to create the collection if it is missing
+     * @param metric metric that the collection must have, or null to accept any and create with cosine
+     * @param batchPoints maximum points per write
+     * @param resume resume policy
+     */
+    public record Request(
+            Inputs inputs,
+            String collection,
+            boolean create,
+            @Nullable Metric metric,
+            int batchPoints,
+            Resume resume) {
+        /** Validates the batch size. */
+        public Request {
+            if (batchPoints < 1) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, got " + batchPoints);
+            }
+        }
+    }
+
+    /**
+     * Runs the import to completion.
+     *
+     * @param progress progress display
+     * @throws IOException if file I/O fails
+     * @throws GrapeException if the file or settings are invalid, or a request fails
+     */
+    public IngestResult run(IngestProgress progress) throws IOException {
+        long startNs = System.nanoTime();
+        try (CheckpointLock _ = CheckpointLock.acquire(settings.checkpoint())) {
+            IngestCheckpoint saved = loadCheckpoint();
+            IngestCheckpoint.Boundary startPosition = saved == null ? IngestCheckpoint.Boundary.NONE : saved.position();
+            long rows = -1;
+            Destination destination = prepare(saved, progress);
+            long lastProgressNs = startNs;
+            while (true) {
+                try {
+                    return attempt(destination, rows < 0 ? destination.lanes() : currentLanes(), saved, progress)
+                            .since(startPosition, System.nanoTime() - startNs);
+                } catch (GrapeException ex) {
+                    // If shards have migrated, send the uncommitted rows to their new owners under a new client id.
+                    if (ex.code() != ErrorCode.NOT_OWNER) {
+                        throw ex;
+                    }
+                    saved = IngestCheckpoint.load(settings.checkpoint());
+                    if (saved.rows() > rows) {
+                        rows = saved.rows();
+                        lastProgressNs = System.nanoTime();
+                    } else if (System.nanoTime() - lastProgressNs
+                            > settings.stallTimeout().toNanos()) {
+                        throw ex;
+                    }
+                    LockSupport.parkNanos(RETRY_DELAY_NS);
+                }
+            }
+        }
+    }
+
+    private IngestResult attempt(
+            Destination destination, IngestLanes lanes, @Nullable IngestCheckpoint saved, IngestProgress progress)
+            throws IOException {
+        IngestCheckpoint resumable = saved;
+        if (resumable != null && !resumable.isCompatibleWith(lanes)) {
+            // The old sequence numbers are not valid for a different shard assignment.
+            resumable = resumable.withNewClientId(UUID.randomUUID().getMostSignificantBits());
+        }
+        long clientId = resumable == null ? UUID.randomUUID().getMostSignificantBits() : resumable.clientId();
+        try (GrapeClient client = GrapeClient.connect(config.get()
+                .clientId(clientId)
+                .requestTimeout(NO_TIMEOUT)
+                .maxInFlight(FileIngest.maxInFlight(settings, lanes) + PROBE_REQUEST_SLOTS)
+                .build())) {
+            CollectionInfo collection = destination.collection();
+            IngestPlan plan = new IngestPlan(
+                    request.inputs(), destination.firstIds(), Math.min(request.batchPoints(), client.maxBatchPoints()));
+            IngestCheckpoint checkpoint = initialCheckpoint(resumable, plan.fingerprint(collection.id()), clientId)
+                    .withLanes(lanes);
+            checkpoint.save(settings.checkpoint());
+            return new FileIngest(client, collection, plan, settings, progress, checkpoint, lanes).run();
+        }
+    }
+
+    private IngestCheckpoint initialCheckpoint(@Nullable IngestCheckpoint saved, String fingerprint, long clientId) {
+        if (saved == null) {
+            return IngestCheckpoint.initial(fingerprint, clientId);
+        }
+        if (!saved.fingerprint().equals(fingerprint)) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    settings.checkpoint()
+                            + ": cannot resume because the file, options, collection or cluster limits have changed;"
+                            + " use --restart to start over");
+        }
+        return saved;
+    }
+
+    private @Nullable IngestCheckpoint loadCheckpoint() throws IOException {
+        boolean exists = Files.exists(settings.checkpoint());
+        if (request.resume() == Resume.REQUIRED && !exists) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    settings.checkpoint() + " not found: there is no import to resume; omit --resume to start one");
+        }
+        return exists && request.resume() != Resume.NEVER ? IngestCheckpoint.load(settings.checkpoint()) : null;
+    }
+
+    /**
+     * Creates the collection if requested. Uses a separate client, because the import client's sequence numbers are
+     * reserved for batches.
+     */
+    private Destination prepare(@Nullable IngestCheckpoint saved, IngestProgress progress) throws IOException {
+        Inputs inputs = request.inputs();
+        if (settings.maxSearchP99() != null && inputs.schema(null).denseDefault() == null) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "--max-search-p99 has no effect without a dense default vector; use --max-rate");
+        }
+        try (GrapeClient client = GrapeClient.connect(config.get().build())) {
+            boolean exists = client.listCollections().stream()
+                    .anyMatch(info -> info.name().equals(request.collection())
+                            || info.aliases().contains(request.collection()));
+            CollectionInfo collection = request.create() && !exists
+                    ? client.createCollection(request.collection(), inputs.schema(request.metric()))
+                    : client.collection(request.collection());
+            inputs.vectors().forEach(field -> requireVector(field, collection));
+            Map<UUID, Long> firstIds = new RowNumbering(client.on(collection), inputs).firstIds(saved);
+            if (!firstIds.isEmpty()) {
+                progress.note("Rows are numbered from " + Collections.min(firstIds.values()));
+            }
+            if (!inputs.hasIds() && firstIds.size() < inputs.fileIdentities().size()) {
+                progress.note(
+                        firstIds.isEmpty()
+                                ? "Rows get UUIDs, because numbers could replace other points; use --first-id to number them"
+                                : "Rows of files that were added since the first import get UUIDs");
+            }
+            return new Destination(
+                    collection, firstIds, IngestLanes.of(client.shards().table()));
+        }
+    }
+
+    private IngestLanes currentLanes() {
+        try (GrapeClient client = GrapeClient.connect(config.get().build())) {
+            return IngestLanes.of(client.shards().table());
+        }
+    }
+
+    private void requireVector(VectorField field, CollectionInfo collection) {
+        VectorColumn column = collection.schema().findColumn(field.name());
+        boolean isSparse = field.kind() == VectorField.Kind.SPARSE;
+        if (column == null || isSparse != (column.spec().kind() == VectorSpec.Kind.SPARSE)) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "collection '" + collection.name() + "' has no " + field.describe() + "; add it, or choose from "
+                            + collection.schema().columns().stream()
+                                    .map(other -> "--vector-column " + other.name() + "=" + field.source())
+                                    .toList());
+        }
+        Metric metric = request.metric();
+        if (!isSparse && metric != null && metric != column.spec().metric()) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "collection '" + collection.name() + "' already exists with metric "
+                            + column.spec().metric().name().toLowerCase(Locale.ROOT) + ", but --metric is "
+                            + metric.name().toLowerCase(Locale.ROOT) + "; remove --metric or use another collection");
+        }
+        if (!isSparse && field.dimension() != column.spec().dimension()) {
+            throw new GrapeException(
+                    ErrorCode.DIMENSION_MISMATCH,
+                    "column '" + field.source() + "' has " + field.dimension() + " dimensions, but collection '"
+                            + collection.name() + "' expects " + column.spec().dimension()
+                            + "; check that the same embedding model is used for the whole collection");
+        }
+    }
+
+    /** The state of the cluster at the start of a run. */
+    private record Destination(CollectionInfo collection, Map<UUID, Long> firstIds, IngestLanes lanes) {}
+
+    /** File lock that prevents concurrent imports from sharing a checkpoint. */
+    private record CheckpointLock(Path path, FileChannel channel) implements Closeable {
+        static CheckpointLock acquire(Path checkpoint) throws IOException {
+            Path path = checkpoint.resolveSibling(checkpoint.getFileName() + ".lock");
+            FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FileLock lock;
+            try {
+                lock = channel.tryLock();
+            } catch (OverlappingFileLockException sameProcess) {
+                lock = null;
+            }
+            if (lock == null) {
+                channel.close();
+                throw new GrapeException(
+                        ErrorCode.DATA_LOCKED,
+                        checkpoint + ": another import of this file is in progress; wait for it to finish");
+            }
+            return new CheckpointLock(path, channel);
+        }
+
+        @Override
+        public void close() throws IOException {
+            Files.deleteIfExists(path);
+            channel.close();
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.grape.ingest;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.PointBatch;
+import io.grape.client.SequencedWrites;
+import io.grape.client.WriteResult;
+import io.grape.codecs.MessageLimits;
+import io.grape.ingest.format.InputRow;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Update;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accumulates the current batch, partitioned into lanes. Batch boundaries depend only on the plan, the lanes and the
+ * starting row, so rows that are already committed still count towards the limits. Not thread-safe.
+ */
+final class LaneBatches {
+    private final CollectionInfo collection;
+    private final IngestPlan plan;
+    private final IngestLanes lanes;
+    private final List<List<InputRow>> pending = new ArrayList<>();
+    private final ArrayDeque<InputRow> spareRows = new ArrayDeque<>();
+    private final int dimension;
+    private final PointBatch plainPoints;
+    private final BitSet[] rows;
+    private final int[] counts;
+    private final long[] bytes;
+    private int size;
+
+    LaneBatches(CollectionInfo collection, IngestPlan plan, IngestLanes lanes) {
+        this.collection = collection;
+        this.plan = plan;
+        this.lanes = lanes;
+        this.dimension = collection.schema().denseDefault() == null ? 0 : collection.dimension();
+        this.plainPoints = new PointBatch(Math.max(1, dimension));
+        this.rows = new BitSet[lanes.count()];
+        this.counts = new int[lanes.count()];
+        this.bytes = new long[lanes.count()];
+        for (int lane = 0; lane < rows.length; lane++) {
+            pending.add(new ArrayList<>());
+            rows[lane] = new BitSet();
+        }
+    }
+
+    /** Returns a holder for the next row, reusing those of earlier batches. */
+    InputRow spareRow() {
+        return spareRows.isEmpty() ? new InputRow() : spareRows.pop();
+    }
+
+    /** Returns the lane of a point. */
+    int laneOf(long idHigh, long idLow) {
+        return lanes.laneOf(collection.id(), idHigh, idLow);
+    }
+
+    /** Returns whether a row can be sent in a {@link PointBatch}, which the server applies fastest. */
+    boolean isPlain(InputRow row) {
+        return dimension > 0 && row.isPlain();
+    }
+
+    /** Returns the bytes that a valid row adds to a write. */
+    long encodedLength(InputRow row) {
+        byte[] payload = row.payload();
+        return isPlain(row)
+                ? PointBatch.encodedLength(1, dimension, payload == null ? 0 : payload.length)
+                        - PointBatch.encodedLength(0, dimension, 0)
+                : UpdateBatches.encode(Update.upsert(row.point())).length;
+    }
+
+    /** Returns whether a lane has capacity for another point of the given encoded length. */
+    boolean fits(int lane, long length) {
+        return counts[lane] == 0
+                || (counts[lane] < plan.maxBatchPoints()
+                        && PointBatch.encodedLength(0, dimension, bytes[lane] + length) <= MessageLimits.PART_BYTES);
+    }
+
+    /**
+     * Adds a point, which is retained until {@link #clear}.
+     *
+     * @param row row number relative to the start of the batch
+     * @param alreadyCommitted if true, the point counts towards the limits but is not sent
+     */
+    void add(int lane, int row, boolean alreadyCommitted, InputRow point, long length) {
+        counts[lane]++;
+        bytes[lane] += length;
+        size++;
+        if (!alreadyCommitted) {
+            pending.get(lane).add(point);
+            rows[lane].set(row);
+        }
+    }
+
+    /** Returns whether a lane has reached the maximum number of points. */
+    boolean isFull(int lane) {
+        return counts[lane] == plan.maxBatchPoints();
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    /** Returns the number of points, including those already committed. */
+    int size() {
+        return size;
+    }
+
+    /** Returns the number of points to send for a lane. */
+    int pendingPointsIn(int lane) {
+        return pending.get(lane).size();
+    }
+
+    /** Sends the points of a lane as one write. */
+    CompletableFuture<WriteResult> send(int lane, SequencedWrites writes, long sequence) {
+        List<InputRow> points = pending.get(lane);
+        if (!points.stream().allMatch(this::isPlain)) {
+            return writes.upsertAsync(
+                    collection, points.stream().map(InputRow::point).toList(), sequence);
+        }
+        plainPoints.clear();
+        points.forEach(point -> plainPoints.add(point.idHigh(), point.idLow(), point.vector(), point.payload()));
+        return writes.upsertAsync(collection, plainPoints, sequence);
+    }
+
+    /** Returns the number of points to send across all lanes. */
+    int pendingPoints() {
+        return pending.stream().mapToInt(List::size).sum();
+    }
+
+    /** Returns a copy of each lane's set of rows to send, with null for empty lanes. */
+    @Nullable
+    BitSet[] rows() {
+        @Nullable BitSet[] copies = new BitSet[rows.length];
+        for (int lane = 0; lane < rows.length; lane++) {
+            copies[lane] = rows[lane].isEmpty() ? null : (BitSet) rows[lane].clone();
+        }
+        return copies;
+    }
+
+    void clear() {
+        size = 0;
+        for (int lane = 0; lane < rows.length; lane++) {
+            pending.get(lane).forEach(InputRow::clear);
+            spareRows.addAll(pending.get(lane));
+            pending.get(lane).clear();
+            rows[lane].clear();
+            counts[lane] = 0;
+            bytes[lane] = 0;
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.grape.ingest.format;
+
+import dev.hardwood.OutputFile;
+import dev.hardwood.metadata.CompressionCodec;
+import dev.hardwood.metadata.LogicalType;
+import dev.hardwood.metadata.PhysicalType;
+import dev.hardwood.metadata.RepetitionType;
+import dev.hardwood.schema.FileSchema;
+import dev.hardwood.writer.ColumnEncoding;
+import dev.hardwood.writer.ParquetFileWriter;
+import dev.hardwood.writer.WriterConfig;
+import io.grape.mapping.VectorField;
+import io.grape.model.Payloads;
+import io.grape.model.Vector;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.query.Hit;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorColumn;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.io.NumberInput;
+
+/**
+ * Writes points so that an import reproduces them. A file includes the collection's schema, because the metric and the
+ * storage type determine the stored values. docs/how-to/ingest.md describes the layouts. Thread-safe.
+ */
+public final class ExportFile {
+    /** Key in the metadata of a Parquet file, or member of the first line of JSON. */
+    static final String SCHEMA_KEY = "grape_schema";
+
+    private static final long GROUP_BYTES = 16 << 20;
+
+    private ExportFile() {}
+
+    /** Returns where a file of the given format holds each vector. */
+    static List<VectorField> fields(InputFormat format, CollectionSchema schema) {
+        return schema.columns().stream()
+                .map(column -> new VectorField(
+                        column.name(),
+                        VectorField.Kind.valueOf(column.spec().kind().name()),
+                        column.spec().dimension(),
+                        format == InputFormat.PARQUET || hasOnlyDefault(schema)
+                                ? List.of(columnName(column.name()))
+                                : List.of(Table.VECTOR, column.name()),
+                        List.of()))
+                .toList();
+    }
+
+    private static boolean hasOnlyDefault(CollectionSchema schema) {
+        return schema.columns().size() == 1 && schema.denseDefault() != null;
+    }
+
+    /** Escapes dots, which separate the steps of a column path. */
+    static String columnName(String vector) {
+        return vector.isEmpty()
+                ? Table.VECTOR
+                : "vector_" + vector.replace("%", "%25").replace(".", "%2E");
+    }
+
+    /** Writes JSON Lines, closes the writer and returns the number of points. */
+    public static long writeJsonLines(Writer out, CollectionSchema schema, Iterable<Hit> points) throws IOException {
+        long count = 0;
+        try (JsonGenerator json =
+                JsonValues.JSON.writer().withRootValueSeparator("").createGenerator(out)) {
+            for (Hit point : points) {
+                json.writeStartObject()
+                        .writeName("id")
+                        .writeRawValue(
+                                point.id().isUuid()
+                                        ? "\"" + point.id() + "\""
+                                        : point.id().toString());
+                if (hasOnlyDefault(schema)) {
+                    point.vectors().values().forEach(vector -> writeVector(json.writeName(Table.VECTOR), vector));
+                } else if (!point.vectors().isEmpty()) {
+                    json.writeObjectPropertyStart(Table.VECTOR);
+                    point.vectors().forEach((name, vector) -> writeVector(json.writeName(name), vector));
+                    json.writeEndObject();
+                }
+                json.writeName("payload").writeRawValue(payload(point));
+                if (count++ == 0) {
+                    json.writeStringProperty(SCHEMA_KEY, Trees.toJson(SchemaCodec.encode(schema)));
+                }
+                json.writeEndObject().writeRaw('\n');
+            }
+        } catch (JacksonIOException failure) {
+            throw failure.getCause();
+        }
+        return count;
+    }
+
+    static String payload(Hit point) {
+        return point.payload().isEmpty() ? "{}" : new String(Payloads.toBytes(point.payload()), StandardCharsets.UTF_8);
+    }
+
+    private static void writeVector(JsonGenerator json, Vector vector) {
+        if (vector instanceof Vector.Sparse sparse) {
+            json.writeStartObject().writeArrayPropertyStart("indices");
+            Arrays.stream(sparse.indices()).forEach(index -> json.writeNumber(Integer.toUnsignedLong(index)));
+            writeFloats(json.writeEndArray().writeName("values"), sparse.values());
+            json.writeEndObject();
+        } else if (vector instanceof Vector.Multi multi) {
+            json.writeStartArray();
+            Arrays.stream(multi.rows()).forEach(row -> writeFloats(json, row));
+            json.writeEndArray();
+        } else {
+            writeFloats(json, ((Vector.Dense) vector).values());
+        }
+    }
+
+    private static void writeFloats(JsonGenerator json, float[] values) {
+        json.writeStartArray();
+        for (float value : values) {
+            // Readers parse a double and round again, which changes a few values, such as 7.038531e-26.
+            String shortest = Float.toString(value);
+            json.writeNumber(
+                    (float) NumberInput.parseDouble(shortest, true) == value ? shortest : Double.toString(value));
+        }
+        json.writeEndArray();
+    }
+
+    /** Writes a Parquet file and returns the number of points. */
+    public static long writeParquet(Path path, CollectionSchema schema, Iterable<Hit> points) throws IOException {
+        WriterConfig config = WriterConfig.builder()
+                .codec(CompressionCodec.SNAPPY)
+                .encoding(ColumnEncoding.PLAIN)
+                .rowGroupBufferTargetBytes(GROUP_BYTES)
+                .build();
+        long count = 0;
+        try (ParquetFileWriter file = ParquetFileWriter.create(OutputFile.of(path), parquetSchema(schema), config)) {
+            file.keyValueMetadata(SCHEMA_KEY, Trees.toJson(SchemaCodec.encode(schema)));
+            ParquetBatch batch = new ParquetBatch(schema);
+            for (Iterator<Hit> remaining = points.iterator(); remaining.hasNext(); ) {
+                count += batch.fill(remaining);
+                file.columnWriter().writeBatch(batch::writeTo);
+            }
+        }
+        return count;
+    }
+
+    private static FileSchema parquetSchema(CollectionSchema schema) {
+        RepetitionType required = RepetitionType.REQUIRED;
+        Consumer<FileSchema.ElementBuilder> floats = element -> element.primitive(PhysicalType.FLOAT, required);
+        FileSchema.Builder builder =
+                FileSchema.builder("points").addColumn("id", PhysicalType.BYTE_ARRAY, required, LogicalType.string());
+        for (VectorColumn column : schema.columns()) {
+            String name = columnName(column.name());
+            switch (column.spec().kind()) {
+                case DENSE -> builder.list(name, RepetitionType.OPTIONAL, floats);
+                case MULTI -> builder.list(name, RepetitionType.OPTIONAL, row -> row.list(required, floats));
+                case SPARSE ->
+                    builder.struct(
+                            name,
+                            RepetitionType.OPTIONAL,
+                            sparse -> sparse.list(
+                                            "indices", required, index -> index.primitive(PhysicalType.INT64, required))
+                                    .list("values", required, floats));
+            }
+        }
+        return builder.addColumn("payload", PhysicalType.BYTE_ARRAY, required, LogicalType.string())
+                .build();
+    }
+}

@@ -1,0 +1,170 @@
+package io.grape.ingest.format;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.mapping.Values;
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Mutable holder for one mapped row, which is either valid or has a rejection reason. Not thread-safe. */
+public final class InputRow {
+    static final int MAX_DIMENSION = Vector.MAX_DIMENSION;
+    private static final float[] NO_VECTOR = {};
+
+    private Path file = Path.of("");
+    private long number;
+    private long line;
+    private boolean hasId;
+    private long idHigh;
+    private long idLow;
+    private float[] buffer = NO_VECTOR;
+    private Map<String, Object> bufferByName = Map.of();
+    private Map<String, Object> vectors = Map.of();
+    private byte @Nullable [] payload;
+    private @Nullable Point point;
+    private ErrorCode code = ErrorCode.OK;
+    private String reason = "";
+
+    /** Releases the row's values. */
+    public void clear() {
+        hasId = false;
+        vectors = Map.of();
+        payload = null;
+        point = null;
+        code = ErrorCode.OK;
+        reason = "";
+    }
+
+    void locate(Path rowFile, long rowNumber, long rowLine) {
+        file = rowFile;
+        number = rowNumber;
+        line = rowLine;
+    }
+
+    void vectors(Map<String, Object> byName) {
+        vectors = byName;
+    }
+
+    /** Makes a reused array the row's only vector, and returns it to be filled. */
+    float[] claimVector(int dimension) {
+        if (buffer.length != dimension) {
+            buffer = new float[dimension];
+            bufferByName = Map.of(Vector.DEFAULT_NAME, buffer);
+        }
+        vectors = bufferByName;
+        return buffer;
+    }
+
+    /** Marks the row as invalid, with the code that the server would return. Only the first rejection is kept. */
+    public void reject(ErrorCode errorCode, String message) {
+        if (code == ErrorCode.OK) {
+            code = errorCode;
+            reason = message;
+        }
+    }
+
+    /** Returns the file that holds the row. */
+    public Path file() {
+        return file;
+    }
+
+    /** Returns the zero-based row number within the file. */
+    public long number() {
+        return number;
+    }
+
+    /** Returns the 1-based line on which the row starts, or 0 if unknown. */
+    public long line() {
+        return line;
+    }
+
+    /** Returns whether the point id is known. Always true for a valid row. */
+    public boolean hasId() {
+        return hasId;
+    }
+
+    void id(PointId pointId) {
+        id(pointId.high(), pointId.low());
+    }
+
+    void id(long high, long low) {
+        hasId = true;
+        idHigh = high;
+        idLow = low;
+    }
+
+    /** Returns the id, which must be {@linkplain #hasId known}. */
+    public PointId id() {
+        return new PointId(idHigh, idLow);
+    }
+
+    /** Returns {@link PointId#high()} without allocating. */
+    public long idHigh() {
+        return idHigh;
+    }
+
+    /** Returns {@link PointId#low()} without allocating. */
+    public long idLow() {
+        return idLow;
+    }
+
+    /** Returns whether the row has a dense default vector and no other. */
+    public boolean isPlain() {
+        return vectors.size() == 1 && vectors.get(Vector.DEFAULT_NAME) instanceof float[];
+    }
+
+    /** Returns the dense default vector, which is empty if there is none. */
+    public float[] vector() {
+        return vectors.get(Vector.DEFAULT_NAME) instanceof float[] dense ? dense : NO_VECTOR;
+    }
+
+    void payload(byte[] json) {
+        payload = json;
+    }
+
+    /** Returns the payload as JSON, or null. */
+    public byte @Nullable [] payload() {
+        return payload;
+    }
+
+    /**
+     * Returns the row as a point.
+     *
+     * @throws ModelException if a vector is invalid
+     */
+    public Point point() {
+        if (point == null) {
+            Map<String, Vector> converted = new HashMap<>();
+            vectors.forEach((name, vector) -> converted.put(
+                    name,
+                    switch (vector) {
+                        case Values.Sparse sparse -> Vector.sparse(sparse.indices(), sparse.values());
+                        case float[][] rows -> Vector.multi(rows);
+                        default -> Vector.dense((float[]) vector);
+                    }));
+            point = new Point(id(), converted, payload == null ? Payloads.empty() : Payloads.parse(payload));
+        }
+        return point;
+    }
+
+    /** Returns whether the row has not been rejected. */
+    public boolean isValid() {
+        return code == ErrorCode.OK;
+    }
+
+    /** Returns the rejection's error code, or {@code OK} for a valid row. */
+    public ErrorCode code() {
+        return code;
+    }
+
+    /** Returns the rejection message, or an empty string for a valid row. */
+    public String reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,259 @@
+package io.grape.ingest.format;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.mapping.Ids;
+import io.grape.mapping.VectorField;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorSpec;
+import java.io.IOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The files of one import, each with its inferred mapping. Thread-safe, and not modified after {@link #inspect}. */
+public final class Inputs {
+    /** Markers and checksums of Spark and Hadoop, hidden files, and the files that an import writes. */
+    private static final Pattern AUXILIARY =
+            Pattern.compile("[._][^=]*|.*\\.(rejects\\.jsonl|ingest(\\.lock|\\.tmp)?)");
+
+    private final List<SourceFile> files = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+    private final ReadOptions options;
+
+    private Inputs(ReadOptions options) {
+        this.options = options;
+    }
+
+    /**
+     * Inspects files, and the files below directories in the order of their names.
+     *
+     * @throws GrapeException if a file is unreadable or ambiguous, or if the files have different vectors
+     */
+    public static Inputs inspect(List<Path> paths, ReadOptions options) throws IOException {
+        Inputs inputs = new Inputs(options);
+        for (Path path : paths) {
+            if (Files.isDirectory(path)) {
+                inputs.addDirectory(path);
+            } else if (paths.size() > 1
+                    && (Files.size(path) == 0 || path.toString().matches(".*\\.(rejects\\.jsonl|ingest(\\.lock)?)"))) {
+                inputs.skipped.add(path + ": not a data file");
+            } else {
+                inputs.add(path, path.getName(path.getNameCount() - 1));
+            }
+        }
+        if (inputs.files.isEmpty()) {
+            throw new GrapeException(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                    paths.getFirst() + ": there are no rows in a supported format; check the path and --format");
+        }
+        if (options.columns().idColumn() == null) {
+            inputs.requireDistinctLeadingIds();
+        }
+        return inputs;
+    }
+
+    /** If ids start again in every part file, each file would replace the points of the previous one. */
+    private void requireDistinctLeadingIds() {
+        Map<String, SourceFile> byId = new HashMap<>();
+        for (SourceFile file : files) {
+            SourceFile other = file.leadingId() == null ? null : byId.put(String.valueOf(file.leadingId()), file);
+            if (other != null && !other.identity().equals(file.identity())) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        other.path() + " and " + file.path() + " both start with the id " + file.leadingId()
+                                + "; use --generate-ids to keep every row, or --id-column "
+                                + file.mapping().idColumn()
+                                + " to keep one row per id");
+            }
+        }
+    }
+
+    private void addDirectory(Path directory) throws IOException {
+        if (Files.isDirectory(directory.resolve("_delta_log"))) {
+            throw new GrapeException(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                    directory + ": the files of a Delta table can hold deleted rows; save the table as plain Parquet");
+        }
+        List<Path> names;
+        try (Stream<Path> tree = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+            names = tree.filter(Files::isRegularFile)
+                    .map(directory::relativize)
+                    .filter(name -> IntStream.range(0, name.getNameCount())
+                            .noneMatch(i -> AUXILIARY
+                                    .matcher(name.getName(i).toString())
+                                    .matches()))
+                    .sorted(Comparator.comparing(Inputs::sortKey).thenComparing(Comparator.naturalOrder()))
+                    .toList();
+        }
+        for (Path name : names) {
+            Path path = directory.resolve(name);
+            String fileName = String.valueOf(name.getFileName());
+            boolean isData =
+                    options.format() != null || InputFormat.byExtension(path) != null || fileName.startsWith("part-");
+            if (isData
+                    && Files.size(path) > 0
+                    && !fileName.matches("(?i)(readme|license)(\\..*)?|dataset_infos?\\.json")) {
+                add(path, name);
+            } else {
+                skipped.add(path + ": not a data file");
+            }
+        }
+    }
+
+    /** Sorts part-2 before part-10. */
+    private static String sortKey(Path name) {
+        return Pattern.compile("\\d{1,20}")
+                .matcher(name.toString())
+                .replaceAll(digits -> "0".repeat(20 - digits.group().length()) + digits.group());
+    }
+
+    private void add(Path path, Path name) throws IOException {
+        SourceFile file = SourceFile.inspect(path, name, options);
+        if (file == null) {
+            skipped.add(path + ": no rows");
+            return;
+        }
+        files.add(file);
+        if (!file.vectors().equals(files.getFirst().vectors())) {
+            throw new GrapeException(
+                    ErrorCode.DIMENSION_MISMATCH,
+                    path + " has " + file.vectors() + ", but "
+                            + files.getFirst().path() + " has "
+                            + files.getFirst().vectors() + "; import them separately");
+        }
+    }
+
+    /** Returns the options with which the files are read. */
+    public ReadOptions options() {
+        return options;
+    }
+
+    /** Returns the vectors, which are the same in all files. */
+    public List<VectorField> vectors() {
+        return files.getFirst().mapping().vectorFields();
+    }
+
+    /** Returns whether any file has an id column. */
+    public boolean hasIds() {
+        return files.stream().anyMatch(file -> file.mapping().idColumn() != null);
+    }
+
+    /** Returns a digest of the files that does not depend on their location. */
+    public UUID identity() {
+        return Ids.hash(files.stream().map(SourceFile::identity).toList().toString());
+    }
+
+    /**
+     * Returns the schema for a new collection.
+     *
+     * @param metric metric of the dense vectors, or null for the metric that the file declares or else cosine
+     */
+    public CollectionSchema schema(@Nullable Metric metric) {
+        CollectionSchema exported = files.getFirst().schema();
+        CollectionSchema schema = CollectionSchema.empty();
+        for (VectorField field : vectors()) {
+            VectorSpec spec = exported != null
+                    ? exported.column(field.name()).spec()
+                    : switch (field.kind()) {
+                        case DENSE ->
+                            VectorSpec.dense(field.dimension(), files.getFirst().metric());
+                        case MULTI ->
+                            VectorSpec.multi(field.dimension(), files.getFirst().metric());
+                        case SPARSE -> VectorSpec.sparse();
+                    };
+            schema = schema.withVector(
+                    field.name(),
+                    metric == null || spec.kind() == VectorSpec.Kind.SPARSE
+                            ? spec
+                            : new VectorSpec(
+                                    spec.kind(),
+                                    spec.dimension(),
+                                    metric,
+                                    spec.datatype(),
+                                    spec.idf(),
+                                    spec.options()));
+        }
+        if (exported == null) {
+            return schema;
+        }
+        for (var index : exported.indexes().entrySet()) {
+            schema = schema.withIndex(index.getKey().toString(), index.getValue());
+        }
+        return schema.defaultEf(exported.defaultEf())
+                .metadata(exported.metadata())
+                .options(exported.options());
+    }
+
+    /** Describes each distinct mapping, and everything that is not imported. */
+    public List<String> describe() {
+        Map<List<String>, List<SourceFile>> byMapping = new LinkedHashMap<>();
+        files.forEach(file -> byMapping
+                .computeIfAbsent(file.mapping().describe(), _ -> new ArrayList<>())
+                .add(file));
+        List<String> lines = new ArrayList<>();
+        byMapping.forEach((mapping, group) -> {
+            lines.add("Mapping of " + group.getFirst().path()
+                    + (group.size() > 1 ? " and " + (group.size() - 1) + " more" : "") + " ("
+                    + group.getFirst().format().name().toLowerCase(Locale.ROOT) + "):");
+            mapping.forEach(line -> lines.add("  " + line));
+            group.stream()
+                    .map(SourceFile::unread)
+                    .filter(names -> !names.isEmpty())
+                    .distinct()
+                    .forEach(names ->
+                            lines.add("  other datasets, not read (see --dataset): " + String.join(", ", names)));
+        });
+        skipped.forEach(note -> lines.add("Skipped " + note));
+        return lines;
+    }
+
+    /** Returns the distinct identities of the files, in order. */
+    public List<UUID> fileIdentities() {
+        return files.stream().map(SourceFile::identity).distinct().toList();
+    }
+
+    /** Returns the number of rows in one of the files, which is scanned unless its format records that number. */
+    public long countRows(UUID identity) throws IOException {
+        return files.stream()
+                .filter(file -> file.identity().equals(identity))
+                .findFirst()
+                .orElseThrow()
+                .countRows(options);
+    }
+
+    /** Numbers all rows consecutively, and returns the first id by file identity. */
+    public Map<UUID, Long> numberFrom(long firstId) throws IOException {
+        Map<UUID, Long> firstIds = new LinkedHashMap<>();
+        List<UUID> identities = fileIdentities();
+        long next = firstId;
+        for (int i = 0; i < identities.size(); i++) {
+            next += i == 0 ? 0 : countRows(identities.get(i - 1));
+            firstIds.put(identities.get(i), next);
+        }
+        return firstIds;
+    }
+
+    /** Starts reading all files. Rows without ids get UUIDs, unless their file has an entry in {@code firstIds}. */
+    public RowSource open(Map<UUID, Long> firstIds) {
+        return new RowSource(files, options, (file, _) -> firstIds.get(file));
+    }
+
+    /** Starts reading all files. Rows are numbered consecutively, unless any file {@link #hasIds}. */
+    public RowSource open(long firstId) {
+        return hasIds() ? open(Map.of()) : new RowSource(files, options, (_, rowsBefore) -> firstId + rowsBefore);
+    }
+}

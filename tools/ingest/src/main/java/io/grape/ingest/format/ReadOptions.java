@@ -1,0 +1,55 @@
+package io.grape.ingest.format;
+
+import io.grape.codecs.GrapeException;
+import io.grape.mapping.MappingOptions;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Options for reading input files.
+ *
+ * @param format file format, or null to detect it
+ * @param columns overrides of the inferred mapping
+ * @param dataset array to read from an HDF5, npz or JSON file, or null to infer it
+ * @param header whether a CSV file has a header, or null to infer it
+ * @param firstId first id of rows without ids, or null to choose ids that are not in use
+ */
+public record ReadOptions(
+        @Nullable InputFormat format,
+        MappingOptions columns,
+        @Nullable String dataset,
+        @Nullable Boolean header,
+        @Nullable Long firstId) {
+    /** Infers everything. */
+    public static final ReadOptions DEFAULTS = new ReadOptions(null, MappingOptions.DEFAULTS, null, null, null);
+
+    /** Rejects options that have no effect on a format. */
+    void requireApplicable(OpenFile file, InputFormat fileFormat) {
+        String files = fileFormat.name().toLowerCase(Locale.ROOT) + " files";
+        if (dataset != null
+                && fileFormat != InputFormat.HDF5
+                && fileFormat != InputFormat.NPZ
+                && fileFormat != InputFormat.JSON) {
+            throw noEffect(file, "--dataset", files + " have no datasets");
+        }
+        if (header != null && fileFormat != InputFormat.CSV && fileFormat != InputFormat.TSV) {
+            throw noEffect(file, "--header", files + " have no header row");
+        }
+        boolean hasColumns = switch (fileFormat) {
+            case FVECS, BVECS, IVECS, FBIN, U8BIN, I8BIN, NPY, GVEC -> false;
+            default -> true;
+        };
+        boolean selectsVector =
+                columns.vectorColumns().stream().anyMatch(column -> !column.endsWith("=" + Table.VECTOR));
+        if (!hasColumns && (columns.idColumn() != null || selectsVector || columns.payloadColumn() != null)) {
+            throw noEffect(
+                    file,
+                    columns.idColumn() != null ? "--id-column" : selectsVector ? "--vector-column" : "--payload-column",
+                    files + " have no columns");
+        }
+    }
+
+    static GrapeException noEffect(OpenFile file, String option, String reason) {
+        return file.needsOption(option + " has no effect because " + reason + "; correct or remove the option");
+    }
+}

@@ -1,0 +1,209 @@
+package io.grape.ingest.format;
+
+import io.grape.mapping.ColumnMapping;
+import io.grape.mapping.Ids;
+import io.grape.mapping.MappingException;
+import io.grape.mapping.MappingOptions;
+import io.grape.mapping.SchemaInference;
+import io.grape.mapping.VectorField;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An input file whose format and mapping are known.
+ *
+ * @param path location of the file
+ * @param format file format
+ * @param bytes size of the file
+ * @param identity digest of the file's name, partition, dataset, size and content, which is sampled above 64 MiB
+ * @param partition columns from directory names of the form {@code key=value}
+ * @param mapping roles of the columns
+ * @param leadingId value of the id column in the first row, or null
+ * @param schema schema of the exported collection, or null if the file is not an export
+ * @param metric default metric of a file that is not an export
+ * @param unread arrays in the file that are not imported
+ */
+record SourceFile(
+        Path path,
+        InputFormat format,
+        long bytes,
+        UUID identity,
+        Map<String, Object> partition,
+        ColumnMapping mapping,
+        @Nullable Object leadingId,
+        @Nullable CollectionSchema schema,
+        Metric metric,
+        List<String> unread) {
+    static final int SAMPLE_ROWS = 1000;
+    static final int SAMPLE_BYTES = 16 << 20;
+    private static final int DIGEST_BLOCK_BYTES = 64 << 10;
+    private static final int DIGEST_BLOCKS = 1024;
+
+    /**
+     * Infers the mapping from the first rows. Returns null if the file has neither rows nor a schema.
+     *
+     * @param name the path relative to the directory that the user gave, or the file name
+     */
+    static @Nullable SourceFile inspect(Path path, Path name, ReadOptions options) throws IOException {
+        InputFormat format = options.format() != null ? options.format() : InputFormat.detect(path);
+        try (OpenFile file = new OpenFile(path)) {
+            options.requireApplicable(file, format);
+            try {
+                Table table = format.open(file, options);
+                List<Map<String, @Nullable Object>> sample = sample(file, table);
+                String declared = table.schema();
+                if (sample.isEmpty() && declared == null) {
+                    return null;
+                }
+                Map<String, Object> partition = partition(name);
+                sample.forEach(row -> partition.forEach(row::putIfAbsent));
+                CollectionSchema schema = declared == null ? null : SchemaCodec.decode(Trees.fromJson(declared));
+                MappingOptions columns =
+                        format == InputFormat.GLOVE && sample.getFirst().containsKey(WordTable.WORD)
+                                ? withWordIds(options.columns())
+                                : options.columns();
+                ColumnMapping mapping = SchemaInference.infer(
+                        sample, columns, schema == null ? null : ExportFile.fields(format, schema));
+                if (options.firstId() != null && mapping.idColumn() != null) {
+                    throw ReadOptions.noEffect(
+                            file, "--first-id", "the rows have their own ids and --generate-ids is not given");
+                }
+                UUID identity = Ids.hash(name + "\n" + options.dataset() + "\n" + digest(path));
+                return new SourceFile(
+                        path,
+                        format,
+                        Files.size(path),
+                        identity,
+                        partition,
+                        mapping,
+                        sample.isEmpty() || mapping.idColumn() == null
+                                ? null
+                                : sample.getFirst().get(mapping.idColumn()),
+                        columns.vectorColumns().isEmpty() ? schema : null,
+                        format == InputFormat.HDF5 ? Hdf5Cursor.metric(path) : Metric.COSINE,
+                        table.unread());
+            } catch (MappingException ambiguous) {
+                throw file.needsOption(String.valueOf(ambiguous.getMessage()));
+            } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError failure) {
+                throw file.translate(format.name(), failure);
+            }
+        }
+    }
+
+    private static MappingOptions withWordIds(MappingOptions given) {
+        return given.idColumn() != null || given.generateIds()
+                ? given
+                : new MappingOptions(
+                        WordTable.WORD, false, given.vectorColumns(), given.payloadColumn(), given.droppedColumns());
+    }
+
+    private static List<Map<String, @Nullable Object>> sample(OpenFile file, Table table) throws IOException {
+        List<Map<String, @Nullable Object>> sample = new ArrayList<>();
+        String firstError = null;
+        long bytes = 0;
+        // All rows of a matrix have the same shape.
+        int limit = table.vectorReader() != null ? 1 : SAMPLE_ROWS;
+        for (int i = 0; i < limit && bytes < SAMPLE_BYTES; i++) {
+            try {
+                Map<String, @Nullable Object> row = table.next();
+                if (row == null) {
+                    break;
+                }
+                sample.add(row);
+                bytes += heapBytes(row);
+            } catch (MappingException invalid) {
+                firstError = firstError == null ? "row " + i + ": " + invalid.getMessage() : firstError;
+            }
+        }
+        if (sample.isEmpty() && firstError != null) {
+            throw file.unsupported("no row can be read; check --format; " + firstError);
+        }
+        return sample;
+    }
+
+    /** Estimates the memory that a value occupies. */
+    static long heapBytes(@Nullable Object value) {
+        return 32
+                + switch (value) {
+                    case String text -> 2L * text.length();
+                    case float[] floats -> 4L * floats.length;
+                    case double[] doubles -> 8L * doubles.length;
+                    case Collection<?> values ->
+                        values.stream().mapToLong(SourceFile::heapBytes).sum();
+                    case Map<?, ?> map -> 48L * map.size() + heapBytes(map.values());
+                    case null, default -> 0L;
+                };
+    }
+
+    private static Map<String, Object> partition(Path name) {
+        Map<String, Object> columns = new LinkedHashMap<>();
+        for (int i = 0; i < name.getNameCount() - 1; i++) {
+            String[] pair = name.getName(i).toString().split("=", 2);
+            if (pair.length == 2 && !pair[1].equals("__HIVE_DEFAULT_PARTITION__")) {
+                columns.put(
+                        pair[0],
+                        pair[1].matches("0|-?[1-9]\\d{0,17}")
+                                ? Long.valueOf(pair[1])
+                                : URLDecoder.decode(pair[1].replace("+", "%2B"), StandardCharsets.UTF_8));
+            }
+        }
+        return columns;
+    }
+
+    private static String digest(Path path) throws IOException {
+        long size = Files.size(path);
+        // Two polynomials give 64 bits at the speed of memory.
+        CRC32 first = new CRC32();
+        CRC32C second = new CRC32C();
+        byte[] block = new byte[DIGEST_BLOCK_BYTES];
+        long gap = Math.max(0, size - (long) DIGEST_BLOCKS * block.length) / (DIGEST_BLOCKS - 1);
+        try (InputStream in = Files.newInputStream(path)) {
+            for (int i = 1, length; (length = in.readNBytes(block, 0, block.length)) > 0; i++) {
+                first.update(block, 0, length);
+                second.update(block, 0, length);
+                in.skipNBytes(i < DIGEST_BLOCKS ? gap : 0);
+            }
+        }
+        return size + " " + first.getValue() + " " + second.getValue();
+    }
+
+    long countRows(ReadOptions options) throws IOException {
+        try (OpenFile file = new OpenFile(path)) {
+            try {
+                Table table = format.open(file, options);
+                long rows = 0;
+                while (table.rowCount() < 0 && table.trySkip()) {
+                    rows++;
+                }
+                return Math.max(rows, table.rowCount());
+            } catch (IOException | RuntimeException failure) {
+                throw file.translate(format.name(), failure);
+            }
+        }
+    }
+
+    /** Describes the vectors, in an order that does not depend on that of the columns. */
+    List<String> vectors() {
+        return mapping.vectorFields().stream()
+                .map(VectorField::describe)
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,75 @@
+package io.grape.ingest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.agrona.concurrent.CachedNanoClock;
+import org.junit.jupiter.api.Test;
+
+class RateLimiterTest {
+    private static final long SECOND_NS = 1_000_000_000L;
+
+    private final CachedNanoClock clock = new CachedNanoClock();
+
+    @Test
+    void spacesPointsEvenlyWithoutBursts() {
+        RateLimiter limiter = new RateLimiter(clock, 100);
+        assertThat(limiter.reserve(50)).isZero();
+        assertThat(limiter.reserve(50)).isEqualTo(SECOND_NS / 2);
+        assertThat(limiter.reserve(50)).isEqualTo(SECOND_NS);
+        clock.update(100 * SECOND_NS);
+        assertThat(limiter.reserve(1)).isZero();
+        assertThat(limiter.reserve(1)).isEqualTo(SECOND_NS / 100);
+        limiter.setRate(Double.POSITIVE_INFINITY);
+        clock.update(200 * SECOND_NS);
+        assertThat(limiter.reserve(1_000_000)).isZero();
+        assertThat(limiter.reserve(1_000_000)).isZero();
+        assertThat(limiter.acquire(5)).isFalse();
+    }
+
+    @Test
+    void rateDropsQuicklyAndRecoversGradually() {
+        LatencyBudget budget = new LatencyBudget(2_000_000, Double.POSITIVE_INFINITY);
+        assertThat(budget.adjustRate(1_000_000, 50_000)).isInfinite();
+        assertThat(budget.adjustRate(3_000_000, 50_000)).isEqualTo(35_000);
+        assertThat(budget.adjustRate(3_000_000, 35_000)).isEqualTo(24_500);
+        assertThat(budget.adjustRate(2_000_000, 24_500)).isEqualTo(24_500 * 1.1);
+        for (int i = 0; i < 100; i++) {
+            budget.adjustRate(9_000_000, 100);
+        }
+        assertThat(budget.adjustRate(9_000_000, 0)).isEqualTo(LatencyBudget.MIN_POINTS_PER_SECOND);
+        LatencyBudget bounded = new LatencyBudget(2_000_000, 1000);
+        assertThat(bounded.adjustRate(3_000_000, 900)).isEqualTo(630);
+        for (int i = 0; i < 100; i++) {
+            bounded.adjustRate(1, 630);
+        }
+        assertThat(bounded.adjustRate(1, 630)).isEqualTo(1000);
+    }
+
+    @Test
+    void minimumRateNeverExceedsConfiguredMaximum() {
+        LatencyBudget budget = new LatencyBudget(2_000_000, 20);
+        assertThat(budget.adjustRate(9_000_000, 20)).isEqualTo(20);
+        assertThat(budget.adjustRate(1_000_000, 20)).isEqualTo(20);
+    }
+
+    @Test
+    void progressShowsRateAndTimeRemaining() {
+        StringWriter text = new StringWriter();
+        IngestProgress bar = new IngestProgress(new PrintWriter(text), true, 0);
+        bar.update(0, 0, 0, 0);
+        bar.update(10 * SECOND_NS, 0.25, 5_000, 3);
+        bar.finish();
+        assertThat(text.toString())
+                .contains("[########......................]  25.0 %  5,000 points  500/s  0:30 left  3 rejected")
+                .endsWith(System.lineSeparator());
+        IngestProgress plain = new IngestProgress(new PrintWriter(text), false, 0);
+        text.getBuffer().setLength(0);
+        plain.update(SECOND_NS, 0.5, 1, 0);
+        assertThat(text.toString()).isEmpty();
+        plain.update(20_000 * SECOND_NS, 0.75, 20_000, 0);
+        plain.finish();
+        assertThat(text.toString()).contains("75.0 %").contains("5:33:20 left").doesNotContain("\r[");
+    }
+}

@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.grape</groupId>
+        <artifactId>grape</artifactId>
+        <version>0.2.0</version>
+    </parent>
+    <artifactId>grape-tools</artifactId>
+    <packaging>pom</packaging>
+    <name>Grape tools</name>
+    <description>Libraries that move data into and out of a cluster</description>
+    <modules>
+        <module>mapping</module>
+        <module>ingest</module>
+        <module>backup</module>
+    </modules>
+</project>
