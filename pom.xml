@@ -29,6 +29,8 @@
         <module>tools</module>
         <module>node</module>
         <module>simulation</module>
+        <module>benchmarks/testbed</module>
+        <module>benchmarks/chaos</module>
         <module>benchmarks</module>
     </modules>
 
@@ -126,6 +128,8 @@
             <dependency><groupId>io.grape</groupId><artifactId>grape-gateway</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-simulation</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-testbed</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-chaos</artifactId><version>${project.version}</version></dependency>
 
             <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>${agrona.version}</version></dependency>
             <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>${roaringbitmap.version}</version></dependency>
@@ -283,7 +287,7 @@
                             <arg>-XDcompilePolicy=simple</arg>
                             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                             <arg>--should-stop=ifError=FLOW</arg>
-                            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -XepOpt:NullAway:AnnotatedPackages=io.grape -XepOpt:NullAway:UnannotatedSubPackages=io.grape.codecs.sbe,io.grape.benchmarks -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF</arg>
+                            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -XepOpt:NullAway:AnnotatedPackages=io.grape -XepOpt:NullAway:UnannotatedSubPackages=io.grape.codecs.sbe,io.grape.benchmarks,io.grape.chaos,io.grape.testbed -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF</arg>
                             <!-- The -J options apply when a toolchain forks javac; .mvn/jvm.config covers the in-process compiler. -->
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>

@@ -22,7 +22,7 @@
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId></dependency>
-        <dependency><groupId>io.grape</groupId><artifactId>grape-simulation</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-testbed</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
@@ -43,6 +43,8 @@
         <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
+        <!-- The source checks read the classes and commands of every module, so this one is built last. -->
+        <dependency><groupId>io.grape</groupId><artifactId>grape-chaos</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     </dependencies>
     <build>

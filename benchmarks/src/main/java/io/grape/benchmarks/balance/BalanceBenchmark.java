@@ -2,7 +2,7 @@ package io.grape.benchmarks.balance;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.ProcStat;
 import io.grape.benchmarks.cluster.Scrape;

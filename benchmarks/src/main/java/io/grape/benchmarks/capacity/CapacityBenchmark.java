@@ -1,10 +1,10 @@
 package io.grape.benchmarks.capacity;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.Scrape;
-import io.grape.benchmarks.process.Jcmd;
-import io.grape.benchmarks.process.Subprocess;
+import io.grape.testbed.process.Jcmd;
+import io.grape.testbed.process.Subprocess;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.capacity;
 
-import io.grape.benchmarks.process.Jcmd;
+import io.grape.testbed.process.Jcmd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

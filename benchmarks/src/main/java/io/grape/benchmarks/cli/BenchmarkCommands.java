@@ -3,10 +3,10 @@ package io.grape.benchmarks.cli;
 import io.grape.cli.CommandProvider;
 import java.util.List;
 
-/** Registers {@code grape bench} and {@code grape chaos} with the CLI. */
+/** Registers {@code grape bench} with the CLI. */
 public final class BenchmarkCommands implements CommandProvider {
     @Override
     public List<Object> commands() {
-        return List.of(new BenchCommand(), new ChaosCommand());
+        return List.of(new BenchCommand());
     }
 }

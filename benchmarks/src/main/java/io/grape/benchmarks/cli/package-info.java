@@ -1,4 +1,4 @@
-/** The {@code grape bench} and {@code grape chaos} commands. */
+/** The {@code grape bench} command. */
 @NullMarked
 package io.grape.benchmarks.cli;
 

@@ -1,6 +1,9 @@
 package io.grape.benchmarks.cluster;
 
-import io.grape.benchmarks.process.Subprocess;
+import io.grape.testbed.process.Directories;
+import io.grape.testbed.process.NodeLaunchCommand;
+import io.grape.testbed.process.NodeYaml;
+import io.grape.testbed.process.Subprocess;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;

@@ -1,10 +1,10 @@
 package io.grape.benchmarks.failover;
 
-import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.testbed.FaultyCluster;
 import io.grape.benchmarks.cluster.BackgroundTask;
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.ClosedLoop;
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.MachineInfo;
@@ -52,7 +52,7 @@ public final class CatchUpBenchmark {
             new Column("snapshots", 0),
             new Column("background writes/s", 0));
 
-    private final ChaosCluster cluster;
+    private final FaultyCluster cluster;
     private final GrapeClient client;
     private final ClusterMonitor monitor;
     private final CollectionInfo collection;
@@ -68,7 +68,7 @@ public final class CatchUpBenchmark {
      */
     public record Settings(int entries, int partitions) {}
 
-    private CatchUpBenchmark(ChaosCluster cluster, GrapeClient client) {
+    private CatchUpBenchmark(FaultyCluster cluster, GrapeClient client) {
         this.cluster = cluster;
         this.client = client;
         this.monitor = new ClusterMonitor(cluster.processes(), client);
@@ -83,8 +83,8 @@ public final class CatchUpBenchmark {
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path runDirectory = Directories.recreate(directory.toAbsolutePath());
-        try (ChaosCluster cluster = ChaosCluster.start(
-                runDirectory, NODES, ChaosCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, 0))) {
+        try (FaultyCluster cluster = FaultyCluster.start(
+                runDirectory, NODES, FaultyCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, 0))) {
             try (GrapeClient client =
                     ClusterMonitor.connect(cluster.processes(), BenchCluster.TIMEOUT, BenchCluster.TIMEOUT)) {
                 return new CatchUpBenchmark(cluster, client).measure(runDirectory, settings, progress);

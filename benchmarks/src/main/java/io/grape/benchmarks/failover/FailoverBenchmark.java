@@ -1,8 +1,8 @@
 package io.grape.benchmarks.failover;
 
-import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.testbed.FaultyCluster;
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -46,7 +46,7 @@ public final class FailoverBenchmark {
             Column.lowerIsBetter("writes given up", 0),
             new Column("fault injection, p50 ms", 0));
 
-    private final ChaosCluster cluster;
+    private final FaultyCluster cluster;
     private final GrapeClient client;
     private final ClusterMonitor monitor;
     private final PrintWriter progress;
@@ -78,7 +78,7 @@ public final class FailoverBenchmark {
     private record Samples(
             List<Double> electionMs, List<Double> writeGapMs, long failedWrites, List<Double> injectionMs) {}
 
-    private FailoverBenchmark(ChaosCluster cluster, GrapeClient client, PrintWriter progress) {
+    private FailoverBenchmark(FaultyCluster cluster, GrapeClient client, PrintWriter progress) {
         this.cluster = cluster;
         this.client = client;
         this.monitor = new ClusterMonitor(cluster.processes(), client);
@@ -93,10 +93,10 @@ public final class FailoverBenchmark {
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path runDirectory = Directories.recreate(directory.toAbsolutePath());
-        try (ChaosCluster cluster = ChaosCluster.start(
+        try (FaultyCluster cluster = FaultyCluster.start(
                 runDirectory,
                 NODES,
-                ChaosCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, settings.groups()))) {
+                FaultyCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, settings.groups()))) {
             try (GrapeClient client =
                     ClusterMonitor.connect(cluster.processes(), BenchCluster.TIMEOUT, BenchCluster.TIMEOUT)) {
                 return new FailoverBenchmark(cluster, client, progress).measure(runDirectory, settings);

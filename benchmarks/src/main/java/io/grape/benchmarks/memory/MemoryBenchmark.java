@@ -2,12 +2,12 @@ package io.grape.benchmarks.memory;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.cluster.ProcStat;
 import io.grape.benchmarks.cluster.Scrape;
-import io.grape.benchmarks.process.Jcmd;
+import io.grape.testbed.process.Jcmd;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.micro;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.client.CallbackClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;

@@ -2,7 +2,7 @@ package io.grape.benchmarks.replication;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;

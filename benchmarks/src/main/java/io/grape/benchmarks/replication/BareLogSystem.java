@@ -1,6 +1,6 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.benchmarks.process.ChildJvm;
+import io.grape.testbed.process.ChildJvm;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.transport.FreePorts;
 import java.io.IOException;

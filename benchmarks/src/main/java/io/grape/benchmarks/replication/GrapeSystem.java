@@ -1,6 +1,6 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.benchmarks.cluster.NodeLaunchCommand;
+import io.grape.testbed.process.NodeLaunchCommand;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.platform.JavaCommand;

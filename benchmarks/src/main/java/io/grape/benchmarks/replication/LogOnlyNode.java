@@ -1,6 +1,6 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.benchmarks.chaos.nodes.MethodReplacement;
+import io.grape.testbed.MethodReplacement;
 import io.grape.cli.GrapeCli;
 import java.io.IOException;
 import java.lang.classfile.CodeBuilder;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.benchmarks.cluster.Directories;
-import io.grape.benchmarks.process.ChildJvm;
+import io.grape.testbed.process.Directories;
+import io.grape.testbed.process.ChildJvm;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;

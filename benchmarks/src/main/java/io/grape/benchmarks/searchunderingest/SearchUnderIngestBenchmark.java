@@ -1,7 +1,7 @@
 package io.grape.benchmarks.searchunderingest;
 
 import io.grape.benchmarks.cluster.BackgroundTask;
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;

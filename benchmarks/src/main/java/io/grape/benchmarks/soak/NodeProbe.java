@@ -1,6 +1,6 @@
 package io.grape.benchmarks.soak;
 
-import io.grape.benchmarks.process.Jcmd;
+import io.grape.testbed.process.Jcmd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

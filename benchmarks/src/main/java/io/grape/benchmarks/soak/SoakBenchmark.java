@@ -1,7 +1,7 @@
 package io.grape.benchmarks.soak;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.NodeLaunchCommand;
+import io.grape.testbed.process.NodeLaunchCommand;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.soak;
 
-import io.grape.benchmarks.cluster.RandomPayload;
+import io.grape.testbed.RandomPayload;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;

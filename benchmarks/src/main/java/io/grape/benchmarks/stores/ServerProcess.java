@@ -1,6 +1,6 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.benchmarks.process.ChildJvm;
+import io.grape.testbed.process.ChildJvm;
 import io.grape.cli.demo.cluster.ShutdownHook;
 import java.io.IOException;
 import java.net.InetAddress;

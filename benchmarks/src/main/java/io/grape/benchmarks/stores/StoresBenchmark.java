@@ -1,6 +1,6 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.benchmarks.cluster.Directories;
+import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.model.Payloads;
 import io.grape.model.Vector;

@@ -2,7 +2,7 @@ package io.grape.benchmarks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import io.grape.testbed.FaultyCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -143,7 +143,7 @@ class BenchmarkSmokeScenario {
     @Test
     void soakHasNoUnexpectedErrorsAndExitCodeMatchesResult() throws Exception {
         CommandResult result = run(
-                        ChaosCluster.FAST_START_JVM_OPTIONS, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
+                        FaultyCluster.FAST_START_JVM_OPTIONS, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
                 .assertValidReports();
 
         assertThat(result.output()).contains("No unexpected errors");
@@ -179,38 +179,10 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("ingest", "failed")).isZero();
     }
 
-    @Test
-    void chaosRunsFigureEight() throws Exception {
-        assertThat(chaos("figure-8")).contains("figure 8");
-    }
-
-    @Test
-    void chaosChangesMembership() throws Exception {
-        assertThat(chaos("membership")).contains("node 4");
-    }
-
-    /** Injects one fault of a kind that the short chaos scenario may not reach, and returns the output. */
-    private String chaos(String fault) throws Exception {
-        List<String> arguments = List.of(
-                "chaos",
-                "--seed",
-                "1",
-                "--minutes",
-                "0.01",
-                "--faults",
-                fault,
-                "--shared-disk",
-                "--dir",
-                outputDirectory.toString());
-        String output = CommandResult.runGrape(ChaosCluster.FAST_START_JVM_OPTIONS, arguments, outputDirectory)
-                .assertSucceeded()
-                .output();
-        assertThat(output).contains("LINEARIZABLE", "1 runs, 0 with violations");
-        return output;
-    }
+    
 
     private CommandResult bench(String arguments) throws Exception {
-        return bench(ChaosCluster.FAST_START_JVM_OPTIONS, arguments);
+        return bench(FaultyCluster.FAST_START_JVM_OPTIONS, arguments);
     }
 
     private CommandResult bench(List<String> options, String arguments) throws Exception {

@@ -3,7 +3,7 @@ package io.grape.benchmarks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.grape.benchmarks.process.ChildJvm;
+import io.grape.testbed.process.ChildJvm;
 import io.grape.benchmarks.report.compare.Comparison;
 import io.grape.cli.GrapeCli;
 import io.grape.platform.JavaCommand;

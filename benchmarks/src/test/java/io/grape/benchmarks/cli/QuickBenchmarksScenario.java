@@ -2,7 +2,7 @@ package io.grape.benchmarks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.benchmarks.chaos.network.NamespaceLauncher;
+import io.grape.chaos.network.NamespaceLauncher;
 import io.grape.cli.GrapeCli;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,22 +40,5 @@ class QuickBenchmarksScenario {
                 .assertValidReports();
     }
 
-    @Test
-    void chaosPassesWithLongRunningFaults() throws Exception {
-        String faults = "figure-8,membership,partition,firewall,no-route,bad-link";
-        List<String> command = List.of(NamespaceLauncher.command(
-                GrapeCli.class,
-                "chaos",
-                "--seed",
-                "1",
-                "--minutes",
-                "1.5",
-                "--faults",
-                faults,
-                "--dir",
-                outputDirectory.toString()));
-
-        assertThat(CommandResult.run(command, outputDirectory).assertSucceeded().output())
-                .contains("one namespace per node", "LINEARIZABLE", "1 runs, 0 with violations");
-    }
+    
 }

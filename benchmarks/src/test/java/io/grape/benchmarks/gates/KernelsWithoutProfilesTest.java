@@ -3,7 +3,7 @@ package io.grape.benchmarks.gates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.grape.benchmarks.process.ChildJvm;
+import io.grape.testbed.process.ChildJvm;
 import io.grape.vectors.graph.simd.BinaryDotProduct;
 import io.grape.vectors.graph.simd.CentroidKernel;
 import io.grape.vectors.graph.simd.HadamardKernel;

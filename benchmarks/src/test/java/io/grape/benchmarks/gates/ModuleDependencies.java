@@ -32,7 +32,7 @@ final class ModuleDependencies {
             Map.entry("node/gateway", Set.of("client")),
             Map.entry("node/cli", Set.of("node/runtime", "node/gateway", "tools/ingest", "tools/backup")),
             Map.entry("simulation", Set.of("node/cli")),
-            Map.entry("benchmarks", Set.of("simulation")));
+            Map.entry("benchmarks/testbed", Set.of("node/cli")), Map.entry("benchmarks/chaos", Set.of("benchmarks/testbed", "simulation")), Map.entry("benchmarks", Set.of("benchmarks/testbed")));
 
     private ModuleDependencies() {}
 
@@ -64,7 +64,8 @@ final class ModuleDependencies {
             case "store", "cluster", "server", "gateway", "cli" -> "node/" + name;
             case "mapping", "ingest", "backup" -> "tools/" + name;
             case "node" -> "node/runtime";
-            default -> name;
+            case "testbed", "chaos" -> "benchmarks/" + name;
+default -> name;
         };
     }
 

@@ -36,7 +36,7 @@ class LauncherTest {
         Files.writeString(root.resolve("node/pom.xml"), "<project/>");
         script("mvnw", """
                 echo "$@" >> builds
-                mkdir -p node/cli/target/launcher simulation/target/launcher
+                mkdir -p node/cli/target/launcher simulation/target/launcher benchmarks/chaos/target/launcher
                 """);
         jdk = directory.resolve("jdk");
         Files.createDirectories(jdk.resolve("bin"));
@@ -134,24 +134,15 @@ class LauncherTest {
         assertThat(builds()).singleElement().asString().contains("-pl benchmarks -am package");
         assertThat(output).contains("benchmarks/target/launcher/*:");
         assertThat(launch(root.resolve("grape"), "serve").output())
-                .as("class path of the nodes under test")
+                
                 .contains("node/cli/target/launcher/*:");
         assertThat(builds()).hasSize(1);
     }
 
     @Test
-    void customMainClassAppendsBenchmarkJarsToClassPath() throws Exception {
-        launch(root.resolve("grape"), "bench");
-        String defaultOutput = launch(root.resolve("grape"), "serve").output();
-
-        Outcome custom = execute(
-                List.of("env", "GRAPE_MAIN_CLASS=a.Node", root.resolve("grape").toString(), "serve"), directory);
-
-        Path jar = root.resolve("benchmarks/target/launcher/*");
-        assertThat(custom.output())
-                .contains("<a.Node>")
-                .isEqualTo(defaultOutput.replace(">\n<io.grape.cli.GrapeCli>", ":" + jar + ">\n<a.Node>"));
-    }
+    void chaosBuildsAndRunsTheChaosModule() throws Exception {
+assertThat(launch(root.resolve("grape"), "chaos").output()).contains("benchmarks/chaos/target/launcher/*:");
+assertThat(builds()).singleElement().asString().contains("-pl benchmarks/chaos -am package"); }
 
     @Test
     void failedBuildPrintsOutputAndDoesNotLaunch() throws Exception {

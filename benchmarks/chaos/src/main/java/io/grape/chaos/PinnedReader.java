@@ -1,0 +1,87 @@
+package io.grape.chaos;
+
+import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.GrapeException;
+import io.grape.simulation.linearizability.history.HistoryRecorder;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+
+/**
+ * Sends linearizable reads to random nodes instead of following the leader, so that it also reaches deposed leaders.
+ * A follower must reject the read, and a deposed leader must not return stale data. Runs on its own thread.
+ */
+final class PinnedReader implements Runnable {
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(8);
+
+    private final int clientId;
+    private final GrapeClient client;
+    private final CollectionInfo collection;
+    private final ChaosClient.SharedState shared;
+    private final RandomGenerator random;
+    private final HistoryRecorder history = new HistoryRecorder(1 << 12);
+    private volatile boolean stopped;
+
+    PinnedReader(
+            int clientId,
+            LocalCluster cluster,
+            String collection,
+            ChaosClient.SharedState shared,
+            RandomGenerator random) {
+        this.clientId = clientId;
+        this.shared = shared;
+        this.random = random;
+        try (GrapeClient setupClient = GrapeClient.connect(cluster.clientConfig()
+                .connectTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1))
+                .build())) {
+            this.collection = setupClient.collection(collection);
+        }
+        this.client = GrapeClient.connect(cluster.clientConfig()
+                .connectTimeout(Duration.ofMinutes(1))
+                .requestTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
+                .build());
+    }
+
+    @Override
+    public void run() {
+        while (!stopped) {
+            List<Integer> members = client.memberIds();
+            int node = members.get(random.nextInt(members.size()));
+            long key = shared.randomKey(random);
+            int id = history.read(clientId, 0, key, System.nanoTime());
+            ShardOwner owner = ShardOwner.of(client, collection, key);
+            try {
+                GetResult result = client.node(node)
+                        .getAsync(collection, new long[] {key}, true, Consistency.LINEARIZABLE)
+                        .join();
+                ChaosClient.recordRead(history, id, result.points().getFirst(), owner.versionAt(result.position()));
+            } catch (GrapeException | CompletionException e) {
+                // The read remains incomplete in the history, where it imposes no constraint.
+                LockSupport.parkNanos(PAUSE_NS);
+            }
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    HistoryRecorder history() {
+        return history;
+    }
+
+    void close() {
+        client.close();
+    }
+}

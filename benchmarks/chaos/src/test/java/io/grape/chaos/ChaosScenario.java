@@ -1,0 +1,69 @@
+package io.grape.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.testbed.DiskMode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A short {@code ./grape chaos} run with three nodes and 12 seconds of faults, followed by disk damage. */
+@Tag("slow")
+class ChaosScenario {
+    private static final long SEED = 2;
+
+    /** Excludes long outages, any one of which would use up the whole run. */
+    private static final List<String> FAULTS = Arrays.stream(FaultEvent.Kind.values())
+            .filter(kind -> !kind.breaksStreams())
+            .map(Enum::name)
+            .toList();
+
+    @Test
+    void acknowledgedWritesSurviveAndHistoryIsLinearizable(@TempDir Path directory) throws IOException {
+        // Each bit flip waits for its repair, so this run, which CI includes, has only one kind.
+        run(
+                Threading.MIXED,
+                FAULTS.stream()
+                        .filter(name -> !name.matches("(STORE|MANIFEST)_BIT_FLIP"))
+                        .toList(),
+                directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED", "DEDICATED"})
+    void holdsWithEveryNodeInTheSameMode(Threading threading, @TempDir Path directory) throws IOException {
+        run(threading, FAULTS, directory);
+    }
+
+    private static void run(Threading threading, List<String> faults, Path directory) throws IOException {
+        StringWriter output = new StringWriter();
+
+        ChaosRun.Settings settings = new ChaosRun.Settings(
+                SEED,
+                3,
+                0,
+                Duration.ofSeconds(12),
+                directory,
+                DiskMode.detect(directory, output::write),
+                null,
+                faults,
+                threading);
+
+        ChaosResult result = ChaosRun.run(settings, new PrintWriter(output));
+
+        assertThat(result.violations())
+                .as("rerun with: GRAPE_NETWORK=loopback %s%n%s", settings.command(), output)
+                .isEmpty();
+        assertThat(result.faults()).anyMatch(fault -> fault.contains("wiped"));
+        assertThat(result.responses()).isPositive();
+    }
+}

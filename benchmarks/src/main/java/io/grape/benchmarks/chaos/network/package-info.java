@@ -1,5 +1,0 @@
-/** A virtual network of Linux namespaces for chaos tests, with packet-level fault injection. */
-@NullMarked
-package io.grape.benchmarks.chaos.network;
-
-import org.jspecify.annotations.NullMarked;
