@@ -1,7 +1,7 @@
 package io.grape.chaos;
 
-import io.grape.testbed.DiskMode;
 import io.grape.cli.OptionRules;
+import io.grape.testbed.DiskMode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

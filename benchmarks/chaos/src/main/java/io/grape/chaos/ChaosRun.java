@@ -1,11 +1,5 @@
 package io.grape.chaos;
 
-import io.grape.testbed.network.Network;
-import io.grape.testbed.FaultyCluster;
-import io.grape.testbed.DiskMode;
-import io.grape.testbed.Mutant;
-import io.grape.testbed.process.Directories;
-import io.grape.testbed.process.NodeYaml;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
@@ -22,6 +16,12 @@ import io.grape.simulation.linearizability.CheckReport;
 import io.grape.simulation.linearizability.LinearizabilityChecker;
 import io.grape.simulation.linearizability.history.History.Positions;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
+import io.grape.testbed.DiskMode;
+import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.Mutant;
+import io.grape.testbed.network.Network;
+import io.grape.testbed.process.Directories;
+import io.grape.testbed.process.NodeYaml;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.grape.chaos;
 
 import io.grape.chaos.FaultEvent.Kind;
-import io.grape.testbed.FaultyCluster;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.grape.chaos;
 
 import static java.util.Objects.requireNonNull;
 
-import io.grape.testbed.FaultyCluster;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.ClientConfig;
 import io.grape.client.Consistency;
@@ -12,6 +11,7 @@ import io.grape.client.NodeStatus;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
 import io.grape.store.group.OwnedShards;
+import io.grape.testbed.FaultyCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

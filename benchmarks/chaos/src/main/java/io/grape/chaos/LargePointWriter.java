@@ -1,9 +1,9 @@
 package io.grape.chaos;
 
-import io.grape.testbed.RandomPayload;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.testbed.RandomPayload;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

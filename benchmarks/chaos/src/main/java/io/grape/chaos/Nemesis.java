@@ -1,10 +1,10 @@
 package io.grape.chaos;
 
-import io.grape.testbed.FaultyCluster;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.shards.ShardTable;
+import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

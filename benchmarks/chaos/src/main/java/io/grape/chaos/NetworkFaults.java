@@ -1,8 +1,8 @@
 package io.grape.chaos;
 
+import io.grape.testbed.FaultyCluster;
 import io.grape.testbed.network.FilterRule;
 import io.grape.testbed.network.Network;
-import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.grape.chaos;
 
-import io.grape.testbed.FaultyCluster;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GetResult;
@@ -9,6 +8,7 @@ import io.grape.client.PointBatch;
 import io.grape.client.Position;
 import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
+import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

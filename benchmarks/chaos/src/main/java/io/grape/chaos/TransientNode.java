@@ -1,10 +1,10 @@
 package io.grape.chaos;
 
-import io.grape.testbed.FaultyCluster;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
 import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
+import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

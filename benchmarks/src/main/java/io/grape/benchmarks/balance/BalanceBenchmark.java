@@ -2,7 +2,6 @@ package io.grape.benchmarks.balance;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.ProcStat;
 import io.grape.benchmarks.cluster.Scrape;
@@ -14,6 +13,7 @@ import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,7 @@
 package io.grape.benchmarks.capacity;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.Scrape;
-import io.grape.testbed.process.Jcmd;
-import io.grape.testbed.process.Subprocess;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -18,6 +15,9 @@ import io.grape.client.PointBatch;
 import io.grape.client.SearchHit;
 import io.grape.client.SearchOptions;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.process.Directories;
+import io.grape.testbed.process.Jcmd;
+import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,9 +1,5 @@
 package io.grape.benchmarks.cluster;
 
-import io.grape.testbed.process.Directories;
-import io.grape.testbed.process.NodeLaunchCommand;
-import io.grape.testbed.process.NodeYaml;
-import io.grape.testbed.process.Subprocess;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
@@ -16,6 +12,10 @@ import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.process.Directories;
+import io.grape.testbed.process.NodeLaunchCommand;
+import io.grape.testbed.process.NodeYaml;
+import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,8 @@
 package io.grape.benchmarks.failover;
 
-import io.grape.testbed.FaultyCluster;
 import io.grape.benchmarks.cluster.BackgroundTask;
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.ClosedLoop;
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.MachineInfo;
@@ -17,6 +15,8 @@ import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

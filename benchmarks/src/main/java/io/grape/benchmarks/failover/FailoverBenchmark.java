@@ -1,8 +1,6 @@
 package io.grape.benchmarks.failover;
 
-import io.grape.testbed.FaultyCluster;
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -12,6 +10,8 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.grape.benchmarks.ingest;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.ProcStat;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
@@ -17,6 +16,7 @@ import io.grape.ingest.IngestSettings;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.process.Directories;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

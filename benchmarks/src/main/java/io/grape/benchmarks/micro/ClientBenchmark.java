@@ -1,7 +1,6 @@
 package io.grape.benchmarks.micro;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.testbed.process.Directories;
 import io.grape.client.CallbackClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -14,6 +13,7 @@ import io.grape.client.SearchCallback;
 import io.grape.client.WriteCallback;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.testbed.process.ChildJvm;
 import io.grape.cli.demo.cluster.Await;
+import io.grape.testbed.process.ChildJvm;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -123,20 +123,8 @@ final class ClientMain {
                 new GrapeLogClient(List.of(arguments[1].split(",", -1)), workload.idleStrategy(), generator);
             case BareLogSystem.NAME -> new BareLogClient(arguments[1], generator);
             case AeronSystem.NAME -> new AeronLogClient(arguments[1], workload.idleStrategy(), generator);
-            default -> newLibraryClient(RaftLibrary.forOption(arguments[0]).orElseThrow(), arguments[1], generator);
+            default -> throw new IllegalArgumentException("unknown system " + arguments[0]);
         };
-    }
-
-    /** Uses reflection because {@link RaftLibrarySystem} compiles the client class on demand. */
-    private static LogClient newLibraryClient(RaftLibrary library, String endpoints, LoadGenerator generator) {
-        try {
-            return Class.forName(library.clientClass())
-                    .asSubclass(LogClient.class)
-                    .getDeclaredConstructor(String.class, LogClient.CommitListener.class)
-                    .newInstance(endpoints, generator);
-        } catch (ReflectiveOperationException ex) {
-            throw new IllegalStateException("cannot create the " + library.displayName() + " client", ex);
-        }
     }
 
     /** Returns the total CPU time of the processes, or NaN on a system without /proc. */

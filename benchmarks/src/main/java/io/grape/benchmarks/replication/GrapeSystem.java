@@ -1,9 +1,9 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.testbed.process.NodeLaunchCommand;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.platform.JavaCommand;
+import io.grape.testbed.process.NodeLaunchCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.testbed.MethodReplacement;
 import io.grape.cli.GrapeCli;
+import io.grape.testbed.MethodReplacement;
 import java.io.IOException;
 import java.lang.classfile.CodeBuilder;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.testbed.process.Directories;
-import io.grape.testbed.process.ChildJvm;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.report.chart.Axis;
 import io.grape.benchmarks.report.chart.LineChart;
 import io.grape.benchmarks.report.chart.LineChart.Point;
+import io.grape.testbed.process.ChildJvm;
+import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.HdrHistogram.Histogram;
  */
 public final class ReplicationBenchmark {
     /** Comma-separated names of the systems that Grape can be compared with. */
-    public static final String BASELINES = "log-only,bare-store,aeron-cluster,sofa-jraft,ratis";
+    public static final String BASELINES = "log-only,bare-store,aeron-cluster";
 
     static final int MEMBERS = 3;
 
@@ -83,7 +83,7 @@ public final class ReplicationBenchmark {
         systems.add(
                 new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups, false));
         for (String baseline : baselines) {
-            systems.add(baselineLauncher(baseline, policy, groups, workload, directory));
+            systems.add(baselineLauncher(baseline, policy, groups, workload));
         }
         ReplicationBenchmark benchmark = new ReplicationBenchmark(directory, workload, rounds, groups);
         Map<String, String> machine = machine(directory);
@@ -99,8 +99,8 @@ public final class ReplicationBenchmark {
         return reports;
     }
 
-    private static SystemUnderTest.Launcher baselineLauncher(
-            String name, String policy, int groups, Workload workload, Path directory) throws IOException {
+    private static SystemUnderTest.Launcher baselineLauncher(String name, String policy, int groups, Workload workload)
+            throws IOException {
         boolean sync = policy.equals("force");
         if (name.equals(LogOnlyNode.NAME)) {
             return new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups, true);
@@ -111,10 +111,7 @@ public final class ReplicationBenchmark {
         if (name.equals(AeronSystem.NAME)) {
             return new AeronSystem.AeronLauncher(sync ? 1 : 0, workload.idleStrategy(), workload.mtuLength());
         }
-        RaftLibrary library = RaftLibrary.forOption(name)
-                .orElseThrow(() -> new IOException("unknown system '" + name + "'; expected one of " + BASELINES));
-        return new RaftLibrarySystem.LibraryLauncher(
-                library, sync, directory.resolveSibling("peer-" + library.directory()));
+        throw new IOException("unknown system '" + name + "'; expected one of " + BASELINES);
     }
 
     private static Map<String, String> machine(Path directory) throws IOException {
@@ -171,10 +168,6 @@ public final class ReplicationBenchmark {
                 .metadata(
                         "Aeron Cluster",
                         "message of the entry size, acknowledged with 8 bytes by the clustered service")
-                .metadata(
-                        "SOFAJRaft, Apache Ratis",
-                        "entry sent over the library's RPC, acknowledged by a no-op state machine;"
-                                + " default wait strategies")
                 .metadata("processor time", "user and system time of the three members and the client")
                 .metadata("warm-up", workload.warmUpSeconds() + " s");
         List<LineChart.Series> latencies = new ArrayList<>();

@@ -2,7 +2,6 @@ package io.grape.benchmarks.scaleout;
 
 import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
@@ -18,6 +17,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.shards.ShardTable;
+import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.grape.benchmarks.searchunderingest;
 
 import io.grape.benchmarks.cluster.BackgroundTask;
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -9,6 +8,7 @@ import io.grape.benchmarks.vectors.data.FloatRows;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.testbed.process.Directories;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.collection.IndexBuilder;

@@ -1,7 +1,6 @@
 package io.grape.benchmarks.soak;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.testbed.process.NodeLaunchCommand;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -9,6 +8,7 @@ import io.grape.benchmarks.report.chart.Axis;
 import io.grape.benchmarks.report.chart.LineChart;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.testbed.process.NodeLaunchCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.grape.benchmarks.soak;
 
-import io.grape.testbed.RandomPayload;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
@@ -14,6 +13,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.RandomPayload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

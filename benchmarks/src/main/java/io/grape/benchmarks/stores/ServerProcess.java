@@ -1,7 +1,7 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.testbed.process.ChildJvm;
 import io.grape.cli.demo.cluster.ShutdownHook;
+import io.grape.testbed.process.ChildJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

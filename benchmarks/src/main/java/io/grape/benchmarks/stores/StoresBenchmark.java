@@ -1,6 +1,5 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
@@ -8,6 +7,7 @@ import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.stores.GrapeStore.Protocol;
 import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.testbed.process.Directories;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.model.Payloads;
 import io.grape.model.Vector;
@@ -18,6 +17,7 @@ import io.grape.store.index.PayloadSearcher;
 import io.grape.store.index.StoreIndex;
 import io.grape.store.stage.StageContext;
 import io.grape.store.stage.StageExecutor;
+import io.grape.testbed.process.Directories;
 import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;

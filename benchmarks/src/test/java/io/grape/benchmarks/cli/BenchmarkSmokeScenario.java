@@ -179,8 +179,6 @@ class BenchmarkSmokeScenario {
         assertThat(result.tableValue("ingest", "failed")).isZero();
     }
 
-    
-
     private CommandResult bench(String arguments) throws Exception {
         return bench(FaultyCluster.FAST_START_JVM_OPTIONS, arguments);
     }

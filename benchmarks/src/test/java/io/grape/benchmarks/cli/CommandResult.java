@@ -3,10 +3,10 @@ package io.grape.benchmarks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.grape.testbed.process.ChildJvm;
 import io.grape.benchmarks.report.compare.Comparison;
 import io.grape.cli.GrapeCli;
 import io.grape.platform.JavaCommand;
+import io.grape.testbed.process.ChildJvm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -26,9 +26,9 @@ record CommandResult(int exitCode, String output, Path reportDirectory) {
     private static final Path REPOSITORY_ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-    /** Matches a report row with failed requests. Ratis and SOFAJRaft are exempt because they need a longer warm-up. */
+    /** Matches a report row with failed requests. */
     private static final String FAILED_REQUESTS =
-            "\\{\"name\":\"(?!Apache Ratis|SOFAJRaft)[^{}]*(not acknowledged|not answered|given up)\":[1-9]";
+            "\\{\"name\":\"[^{}]*(not acknowledged|not answered|given up)\":[1-9]";
 
     /** Runs {@code grape} with the given JVM options, which its child processes inherit. */
     static CommandResult runGrape(List<String> options, List<String> arguments, Path reportDirectory)

@@ -1,15 +1,10 @@
 package io.grape.benchmarks.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.grape.chaos.network.NamespaceLauncher;
-import io.grape.cli.GrapeCli;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,6 +34,4 @@ class QuickBenchmarksScenario {
                 .assertSucceeded()
                 .assertValidReports();
     }
-
-    
 }

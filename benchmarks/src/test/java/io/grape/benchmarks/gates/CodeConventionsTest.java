@@ -18,7 +18,8 @@ class CodeConventionsTest {
     private static final Repository REPOSITORY = Repository.find();
 
     /** Packages that may write to the console and exit the process. */
-    private static final List<String> CONSOLE_PACKAGES = List.of("io/grape/cli/", "io/grape/benchmarks/", "io/grape/testbed/");
+    private static final List<String> CONSOLE_PACKAGES =
+            List.of("io/grape/cli/", "io/grape/benchmarks/", "io/grape/testbed/");
 
     /** Modules that must use an injected clock. */
     private static final Set<String> INJECTED_CLOCK_MODULES =

@@ -32,7 +32,9 @@ final class ModuleDependencies {
             Map.entry("node/gateway", Set.of("client")),
             Map.entry("node/cli", Set.of("node/runtime", "node/gateway", "tools/ingest", "tools/backup")),
             Map.entry("simulation", Set.of("node/cli")),
-            Map.entry("benchmarks/testbed", Set.of("node/cli")), Map.entry("benchmarks/chaos", Set.of("benchmarks/testbed", "simulation")), Map.entry("benchmarks", Set.of("benchmarks/testbed")));
+            Map.entry("benchmarks/testbed", Set.of("node/cli")),
+            Map.entry("benchmarks/chaos", Set.of("benchmarks/testbed", "simulation")),
+            Map.entry("benchmarks", Set.of("benchmarks/testbed")));
 
     private ModuleDependencies() {}
 
@@ -65,7 +67,7 @@ final class ModuleDependencies {
             case "mapping", "ingest", "backup" -> "tools/" + name;
             case "node" -> "node/runtime";
             case "testbed", "chaos" -> "benchmarks/" + name;
-default -> name;
+            default -> name;
         };
     }
 

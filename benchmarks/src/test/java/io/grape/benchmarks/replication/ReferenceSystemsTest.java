@@ -3,8 +3,8 @@ package io.grape.benchmarks.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.grape.testbed.MethodReplacement;
 import io.grape.platform.testing.Wait;
+import io.grape.testbed.MethodReplacement;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;

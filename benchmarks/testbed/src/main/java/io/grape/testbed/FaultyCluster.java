@@ -1,14 +1,14 @@
 package io.grape.testbed;
 
+import io.grape.cli.demo.cluster.ClusterSpec;
+import io.grape.cli.demo.cluster.Hosts;
+import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.platform.JavaCommand;
 import io.grape.testbed.network.Network;
 import io.grape.testbed.process.Directories;
 import io.grape.testbed.process.NodeLaunchCommand;
 import io.grape.testbed.process.NodeYaml;
 import io.grape.testbed.process.Subprocess;
-import io.grape.cli.demo.cluster.ClusterSpec;
-import io.grape.cli.demo.cluster.Hosts;
-import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -200,8 +200,8 @@ public final class FaultyCluster implements AutoCloseable {
      */
     public int cutPower(int node, boolean partialLoss, RandomGenerator random) throws IOException {
         cluster.kill(node);
-        int lostSectors =
-                UnsyncedWrites.cutPower(nodeDirectory(node).resolve(FaultyNode.UNSYNCED_DIRECTORY), partialLoss, random);
+        int lostSectors = UnsyncedWrites.cutPower(
+                nodeDirectory(node).resolve(FaultyNode.UNSYNCED_DIRECTORY), partialLoss, random);
         disk(node).cutPower();
         return lostSectors;
     }

@@ -54,7 +54,8 @@ final class FaultyNode {
                 }
             }
         } catch (GrapeException e) {
-            LoggerFactory.getLogger(FaultyNode.class).error("Node exited: code={} text={}", e.code(), e.getMessage(), e);
+            LoggerFactory.getLogger(FaultyNode.class)
+                    .error("Node exited: code={} text={}", e.code(), e.getMessage(), e);
             System.exit(EXIT_FAILURE);
         }
     }

@@ -4,9 +4,9 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.grape.cli.demo.cluster.ShutdownHook;
 import io.grape.testbed.process.Directories;
 import io.grape.testbed.process.Subprocess;
-import io.grape.cli.demo.cluster.ShutdownHook;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -133,16 +133,16 @@ class LauncherTest {
         String output = launch(root.resolve("grape"), "bench", "micro").output();
         assertThat(builds()).singleElement().asString().contains("-pl benchmarks -am package");
         assertThat(output).contains("benchmarks/target/launcher/*:");
-        assertThat(launch(root.resolve("grape"), "serve").output())
-                
-                .contains("node/cli/target/launcher/*:");
+        assertThat(launch(root.resolve("grape"), "serve").output()).contains("node/cli/target/launcher/*:");
+
         assertThat(builds()).hasSize(1);
     }
 
     @Test
     void chaosBuildsAndRunsTheChaosModule() throws Exception {
-assertThat(launch(root.resolve("grape"), "chaos").output()).contains("benchmarks/chaos/target/launcher/*:");
-assertThat(builds()).singleElement().asString().contains("-pl benchmarks/chaos -am package"); }
+        assertThat(launch(root.resolve("grape"), "chaos").output()).contains("benchmarks/chaos/target/launcher/*:");
+        assertThat(builds()).singleElement().asString().contains("-pl benchmarks/chaos -am package");
+    }
 
     @Test
     void failedBuildPrintsOutputAndDoesNotLaunch() throws Exception {

@@ -2,8 +2,6 @@ package io.grape.chaos.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.testbed.FaultyCluster;
-import io.grape.testbed.process.Subprocess;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -17,6 +15,8 @@ import io.grape.node.EmbeddedGrape;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.JavaCommand;
 import io.grape.platform.testing.Wait;
+import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.process.Subprocess;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.tls.DevelopmentCa;

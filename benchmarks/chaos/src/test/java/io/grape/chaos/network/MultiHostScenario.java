@@ -1,12 +1,8 @@
 package io.grape.chaos.network;
 
-import io.grape.testbed.network.FilterRule;
-import io.grape.testbed.network.Network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.grape.testbed.FaultyCluster;
-import io.grape.testbed.process.Subprocess;
 import io.grape.cli.GrapeCli;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.ClusterSpec;
@@ -17,6 +13,10 @@ import io.grape.client.GrapeClient;
 import io.grape.node.EmbeddedGrape;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
+import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.network.FilterRule;
+import io.grape.testbed.network.Network;
+import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.grape.chaos.network;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.grape.platform.JavaCommand;
 import io.grape.testbed.FaultyCluster;
 import io.grape.testbed.process.Subprocess;
-import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,14 +2,14 @@ package io.grape.chaos.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.testbed.FaultyCluster;
-import io.grape.testbed.DiskMode;
-import io.grape.testbed.process.Subprocess;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.DiskMode;
+import io.grape.testbed.FaultyCluster;
+import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.grape.testbed.network;
 
-import io.grape.testbed.process.Subprocess;
 import io.grape.cli.demo.cluster.Hosts;
+import io.grape.testbed.process.Subprocess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
