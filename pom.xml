@@ -60,6 +60,8 @@
         <postgresql.version>42.7.15</postgresql.version>
         <pgvector.version>0.1.6</pgvector.version>
         <jedis.version>7.5.3</jedis.version>
+        <xchart.version>3.8.8</xchart.version>
+        <vectorgraphics2d.version>0.13</vectorgraphics2d.version>
         <uplot.version>1.6.30</uplot.version> <!-- also in ConsoleRoutes -->
         <picocli.version>4.7.7</picocli.version>
         <slf4j.version>2.0.20</slf4j.version>
@@ -154,6 +156,9 @@
             <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
             <dependency><groupId>com.pgvector</groupId><artifactId>pgvector</artifactId><version>${pgvector.version}</version></dependency>
             <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
+            <!-- The charts of the benchmarks, and their SVG output. -->
+            <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>${xchart.version}</version></dependency>
+            <dependency><groupId>de.erichseifert.vectorgraphics2d</groupId><artifactId>VectorGraphics2D</artifactId><version>${vectorgraphics2d.version}</version></dependency>
             <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
             <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version></dependency>
             <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>

@@ -38,7 +38,9 @@
         <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
         <dependency><groupId>com.pgvector</groupId><artifactId>pgvector</artifactId></dependency>
         <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>
-        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
+        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+        <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
+        <dependency><groupId>de.erichseifert.vectorgraphics2d</groupId><artifactId>VectorGraphics2D</artifactId></dependency>
         <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
         <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
         <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

@@ -1,9 +1,8 @@
 package io.grape.benchmarks.capacity;
 
+import io.grape.benchmarks.harness.ProcStat;
 import io.grape.testbed.process.Jcmd;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,22 +20,19 @@ record NodeUsage(long vectorBytes, long indexBytes, long nativeBytes, long major
     private static final Pattern MAPPING = Pattern.compile("([0-9a-f]+)-[0-9a-f]+ .*");
     private static final Pattern HEAP_ADDRESS = Pattern.compile("0x([0-9a-f]+)");
 
-    /** Field index counted from after the command name; see proc(5). */
-    private static final int MAJOR_FAULTS_FIELD = 9;
-
     static NodeUsage of(long pid) throws IOException {
         LongSummaryStatistics heap = HEAP_ADDRESS
                 .matcher(Jcmd.run(pid, "GC.heap_info"))
                 .results()
                 .mapToLong(address -> Long.parseLong(address.group(1), 16))
                 .summaryStatistics();
-        Path proc = Path.of("/proc", Long.toString(pid));
+
         long vectorKib = 0;
         long indexKib = 0;
         long nativeKib = 0;
         String mapping = "";
         long start = 0;
-        for (String line : Files.readAllLines(proc.resolve("smaps"))) {
+        for (String line : ProcStat.read(pid, "smaps").lines().toList()) {
             Matcher header = MAPPING.matcher(line);
             if (header.matches()) {
                 mapping = line;
@@ -49,12 +45,8 @@ record NodeUsage(long vectorBytes, long indexBytes, long nativeBytes, long major
                 indexKib += number(line);
             }
         }
-        String stat = Files.readString(proc.resolve("stat"));
-        long faults = Long.parseLong(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[MAJOR_FAULTS_FIELD]);
-        long read = Files.readAllLines(proc.resolve("io")).stream()
-                .filter(line -> line.startsWith("read_bytes:"))
-                .mapToLong(NodeUsage::number)
-                .sum();
+        long faults = ProcStat.of(pid).majorFaults();
+        long read = ProcStat.field(ProcStat.read(pid, "io"), "read_bytes");
         return new NodeUsage(vectorKib << 10, indexKib << 10, nativeKib << 10, faults, read);
     }
 

@@ -1,14 +1,17 @@
 package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.report.compare.Comparison;
+import io.grape.cli.OptionRules;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** {@code grape bench compare}: compares the results of two runs of a benchmark. */
 @Command(
@@ -18,16 +21,13 @@ import picocli.CommandLine.ParentCommand;
 final class CompareCommand implements Callable<Integer> {
     private static final int EXIT_REGRESSION = 1;
 
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private BenchCommand bench;
+    @Spec
+    private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "OLD.json", description = "Baseline result file.")
-    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path baseline;
 
     @Parameters(index = "1", paramLabel = "NEW.json", description = "Result file to compare with the baseline.")
-    @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path candidate;
 
     @Option(
@@ -40,14 +40,15 @@ final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        bench.rejectWithQuick().noEffectIf(true, "on this command", "--quick", "--out", "--svg");
+        PrintWriter out = spec.commandLine().getOut();
+        OptionRules.of(spec).noEffectIf(true, "on this command", "--quick", "--out", "--svg");
         Comparison comparison = Comparison.of(baseline, candidate);
-        comparison.print(bench.writer());
+        comparison.print(out);
         if (regressionThreshold == null) {
             return 0;
         }
         int regressions = comparison.countRegressions(regressionThreshold);
-        bench.writer().println(regressions + " results regressed by more than a factor of " + regressionThreshold);
+        out.println(regressions + " results regressed by more than a factor of " + regressionThreshold);
         return regressions == 0 ? 0 : EXIT_REGRESSION;
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.cli;
 
+import io.grape.benchmarks.harness.Datasets;
 import io.grape.benchmarks.vectors.data.GlossEmbedding;
 import io.grape.cli.OptionRules;
 import java.io.IOException;
@@ -36,8 +37,8 @@ final class EmbedCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         OptionRules.of(spec).noEffectIf(true, "on this command", "--quick", "--out", "--svg");
-        Path home = Path.of(System.getProperty("grape.home", "."));
-        Path file = GlossEmbedding.run(home, workDirectory, rows);
+
+        Path file = GlossEmbedding.run(Datasets.CHECKOUT, workDirectory, rows);
         spec.commandLine().getOut().println("written to " + file);
         return 0;
     }

@@ -1,56 +1,36 @@
 package io.grape.benchmarks.cli;
 
+import io.grape.benchmarks.harness.BenchmarkCommand;
+import io.grape.benchmarks.harness.Datasets;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.FilteredBenchmark;
-import io.grape.benchmarks.vectors.data.VectorSets;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
 
 /** The {@code grape bench filtered} command. */
 @Command(
         name = "filtered",
-        mixinStandardHelpOptions = true,
         description = "Compares filtered search with Lucene and an exact scan, and measures payload indexing.")
-@SuppressWarnings("NullAway.Init") // injected by picocli
-final class FilteredCommand implements Callable<Integer> {
+final class FilteredCommand extends BenchmarkCommand {
 
-    @ParentCommand
-    private BenchCommand bench;
+    @Option(names = "--set", split = ",", description = Datasets.NAMES)
+    private List<String> datasetNames = List.of("glove-100");
 
-    @Option(
-            names = "--set",
-            split = ",",
-            defaultValue = "glove-100",
-            description = "Datasets: glove-100, minilm-384 or mnist-784 (default: ${DEFAULT-VALUE}).")
-    private List<String> datasetNames;
+    @Option(names = "--rows", description = "Maximum number of rows per dataset.")
+    private int maxRows = 50_000;
 
-    @Option(
-            names = "--rows",
-            defaultValue = "50000",
-            description = "Maximum number of rows per dataset (default: ${DEFAULT-VALUE}).")
-    private int maxRows;
-
-    @Option(
-            names = "--work",
-            paramLabel = "DIR",
-            defaultValue = "target/bench/vectors",
-            description = "Directory for datasets and indexes (default: ${DEFAULT-VALUE}).")
-    private Path workDirectory;
+    @Mixin
+    private Datasets datasets;
 
     @Override
-    public Integer call() throws IOException {
-        Path data = Path.of(System.getProperty("grape.home", "."), "data/full");
+    protected void run() throws IOException {
         for (String name : datasetNames) {
-            List<Report> reports =
-                    FilteredBenchmark.run(VectorSets.prepare(name, data, workDirectory, maxRows), bench.isQuick());
-            bench.publishReport(reports.getFirst(), "filtered-" + name);
-            bench.publishReport(reports.getLast(), "filtered-ingest-" + name);
+            List<Report> reports = FilteredBenchmark.run(datasets.prepare(name, maxRows), common.isQuick());
+            publish(reports.getFirst(), "filtered-" + name);
+            publish(reports.getLast(), "filtered-ingest-" + name);
         }
-        return 0;
     }
 }

@@ -1,42 +1,28 @@
 package io.grape.benchmarks.failover;
 
-import io.grape.benchmarks.cluster.BackgroundTask;
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.ClosedLoop;
-import io.grape.benchmarks.cluster.OpenLoop;
-import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
-import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.FaultyCluster;
-import io.grape.testbed.process.Directories;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * Measures how long a node takes to catch up after a restart, after a two-second partition, and after joining with an
  * empty disk. The cluster keeps accepting writes during catch-up.
  */
-public final class CatchUpBenchmark {
+final class CatchUpBenchmark {
     private static final int NODES = 3;
 
     private static final int DIMENSION = 100;
@@ -44,97 +30,52 @@ public final class CatchUpBenchmark {
     private static final int BACKGROUND_RATE = 200;
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final double PARTITION_SECONDS = 2;
-    private static final List<Column> COLUMNS = List.of(
-            Column.lowerIsBetter("seconds", 2),
-            Column.lowerIsBetter("first response, s", 2),
-            new Column("entries missed", 0),
-            Column.higherIsBetter("entries/s", 0),
-            new Column("snapshots", 0),
-            new Column("background writes/s", 0));
 
     private final FaultyCluster cluster;
     private final GrapeClient client;
     private final ClusterMonitor monitor;
-    private final CollectionInfo collection;
-    private final PointBatch batch = new PointBatch(DIMENSION);
-    private final float[] vector = new float[DIMENSION];
+    private final BenchCluster nodes;
+    private final BenchCollection collection;
+    private final Report report = new Report("Follower catch-up");
     private long pointsWritten;
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param entries number of entries written while the node is down
-     * @param partitions number of two-second partitions
-     */
-    public record Settings(int entries, int partitions) {}
-
-    private CatchUpBenchmark(FaultyCluster cluster, GrapeClient client) {
+    CatchUpBenchmark(FaultyCluster cluster, BenchCluster nodes) {
         this.cluster = cluster;
-        this.client = client;
+        this.nodes = nodes;
+        this.client = nodes.client();
         this.monitor = new ClusterMonitor(cluster.processes(), client);
-        this.collection = client.createCollection("catch-up", DIMENSION, Metric.EUCLIDEAN);
+        this.collection = nodes.createCollection("catch-up", DIMENSION, Metric.EUCLIDEAN);
     }
 
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory temporary directory on the disk under test; deleted afterwards
-     * @throws IOException if a process fails unexpectedly
-     */
-    public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
-        Path runDirectory = Directories.recreate(directory.toAbsolutePath());
-        try (FaultyCluster cluster = FaultyCluster.start(
-                runDirectory, NODES, FaultyCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, 0))) {
-            try (GrapeClient client =
-                    ClusterMonitor.connect(cluster.processes(), BenchCluster.TIMEOUT, BenchCluster.TIMEOUT)) {
-                return new CatchUpBenchmark(cluster, client).measure(runDirectory, settings, progress);
-            }
-        } finally {
-            Directories.deleteRecursively(runDirectory);
-        }
-    }
-
-    private Report measure(Path runDirectory, Settings settings, PrintWriter progress) throws IOException {
-        Report report = new Report("Follower catch-up", COLUMNS)
-                .metadata(MachineInfo.describe(runDirectory))
-                .metadata("nodes", NODES + " processes on this machine, policy force, default timeouts and checkpoints")
+    /** Measures a restart after {@code entries} missed writes, a number of partitions, and a new node. */
+    Report measure(int entries, int partitions) throws IOException {
+        report.metadata("nodes", NODES + " processes on this machine, policy force, default timeouts and checkpoints")
                 .metadata("entries", "one " + DIMENSION + "-dimensional point each, spread across all groups")
                 .metadata("background load", BACKGROUND_RATE + " background writes/s")
                 .metadata(
                         "seconds",
                         "time from process start, or the end of the partition, until the node has applied"
                                 + " all entries committed at that point");
-        fill(Math.max(1, settings.entries() / 10));
+        fill(entries / 10);
         monitor.awaitConvergence(BenchCluster.TIMEOUT);
-        report.addRow("missed " + settings.entries() + " entries while down", measureRestart(settings.entries()));
-        progress.println("Finished catch-up after " + settings.entries() + " missed entries");
-        progress.flush();
-        List<double[]> partitions = new ArrayList<>();
-        for (int i = 0; i < settings.partitions(); i++) {
-            partitions.add(measurePartition(1 + i % NODES));
+        measureRestart(entries);
+        for (int i = 0; i < partitions; i++) {
+            measurePartition(1 + i % NODES);
         }
-        report.addRounds("isolated for 2 s", partitions);
-        progress.println("Finished catch-up after partitions");
-        progress.flush();
-        report.addRow("a new node, empty disk", measureNewNode());
+        measureNewNode();
         return report;
     }
 
     private void fill(int entries) {
-        long end = pointsWritten + entries;
-        ClosedLoop loop = new ClosedLoop(WINDOW, number -> write());
-        while (pointsWritten < end) {
-            loop.run(0.25);
-        }
+        Load.closed(WINDOW, _ -> write()).runRequests(entries).requireSuccess();
     }
 
     private CompletableFuture<?> write() {
-        vector[0] = ++pointsWritten;
-        batch.clear();
-        return client.upsertAsync(collection, batch.add(pointsWritten, vector));
+        long id = ++pointsWritten;
+        return collection.write(id, id);
     }
 
-    private double[] measureRestart(int entries) throws IOException {
+    private void measureRestart(int entries) throws IOException {
         int node = NODES;
         cluster.processes().kill(node);
         long initialCommitted = totalCommitted(node);
@@ -143,24 +84,25 @@ public final class CatchUpBenchmark {
         long startNs = System.nanoTime();
         Map<Integer, Long> targetIndexes = commitIndexes(node);
         cluster.start(node);
-        return measureCatchUp(node, targetIndexes, startNs, sum(targetIndexes) - initialCommitted, initialSnapshots);
+        Report.Row row = report.row("missed " + entries + " entries while down");
+        measureCatchUp(row, node, targetIndexes, startNs, sum(targetIndexes) - initialCommitted, initialSnapshots);
     }
 
-    private double[] measurePartition(int node) throws IOException {
+    private void measurePartition(int node) throws IOException {
         cluster.isolate(node, true, true);
         long initialCommitted = totalCommitted(0);
         double initialSnapshots = countSnapshots(node);
-        new OpenLoop(BACKGROUND_RATE, number -> write()).run(PARTITION_SECONDS);
+        Load.open(BACKGROUND_RATE, _ -> write()).run(PARTITION_SECONDS);
         Map<Integer, Long> targetIndexes = commitIndexes(0);
         cluster.heal();
-        double[] results = measureCatchUp(
-                node, targetIndexes, System.nanoTime(), sum(targetIndexes) - initialCommitted, initialSnapshots);
+        Report.Row row = report.round("isolated for 2 s");
+        measureCatchUp(
+                row, node, targetIndexes, System.nanoTime(), sum(targetIndexes) - initialCommitted, initialSnapshots);
         monitor.awaitConvergence(BenchCluster.TIMEOUT);
-        return results;
     }
 
     /** A wiped node cannot rejoin under its old id, so this removes it and adds a new node. */
-    private double[] measureNewNode() throws IOException {
+    private void measureNewNode() throws IOException {
         int removedNode = NODES;
         cluster.processes().kill(removedNode);
         cluster.processes().retire(removedNode);
@@ -174,43 +116,38 @@ public final class CatchUpBenchmark {
             cluster.processes().requireRunning();
             return client.memberIds().contains(node);
         });
-        return measureCatchUp(node, targetIndexes, startNs, sum(targetIndexes), 0);
+        measureCatchUp(report.row("a new node, empty disk"), node, targetIndexes, startNs, sum(targetIndexes), 0);
     }
 
     /** Reads the node's log, which spans restarts, because nodes with injectable faults serve no metrics. */
-    private long countSnapshots(int node) throws IOException {
-        try (Stream<String> lines = Files.lines(cluster.processes().log(node))) {
-            return lines.filter(line -> line.contains("Snapshot installed")).count();
-        }
+    private int countSnapshots(int node) {
+        return nodes.logged(node, "Snapshot installed").size();
     }
 
     /** Background writes use a separate thread, because polling blocks while the node is unresponsive. */
-    private double[] measureCatchUp(
-            int node, Map<Integer, Long> targetIndexes, long startNs, long missedEntries, double initialSnapshots)
-            throws IOException {
-        AtomicReference<Outcome> writeOutcome = new AtomicReference<>(Outcome.EMPTY);
-        OpenLoop writes = new OpenLoop(BACKGROUND_RATE, number -> write());
+    private void measureCatchUp(
+            Report.Row row,
+            int node,
+            Map<Integer, Long> targetIndexes,
+            long startNs,
+            long missedEntries,
+            double initialSnapshots) {
         double[] firstResponseSeconds = {Double.NaN};
-        double seconds;
-        try (BackgroundTask _ =
-                BackgroundTask.run("writes", stopSignal -> writeOutcome.set(writes.runUntil(stopSignal::isStopped)))) {
+        try (var writes = Load.open(BACKGROUND_RATE, _ -> write()).start()) {
             while (!hasApplied(node, targetIndexes, startNs, firstResponseSeconds)) {
                 if (System.nanoTime() - startNs > BenchCluster.TIMEOUT.toNanos()) {
                     throw new IllegalStateException("node " + node + " did not catch up in " + BenchCluster.TIMEOUT);
                 }
                 LockSupport.parkNanos(POLL_INTERVAL_NS);
             }
-            seconds = (System.nanoTime() - startNs) / 1e9;
+            double seconds = (System.nanoTime() - startNs) / 1e9;
+            row.lower("seconds", 2, seconds)
+                    .lower("first response, s", 2, firstResponseSeconds[0])
+                    .info("entries missed", 0, (double) missedEntries)
+                    .higher("entries/s", 0, missedEntries / seconds)
+                    .info("snapshots", 0, countSnapshots(node) - initialSnapshots)
+                    .info("background writes/s", 0, writes.finish().responsesPerSecond());
         }
-        double snapshotsInstalled = countSnapshots(node) - initialSnapshots;
-        return new double[] {
-            seconds,
-            firstResponseSeconds[0],
-            missedEntries,
-            missedEntries / seconds,
-            snapshotsInstalled,
-            writeOutcome.get().responsesPerSecond()
-        };
     }
 
     private boolean hasApplied(

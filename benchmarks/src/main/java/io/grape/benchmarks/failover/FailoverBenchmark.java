@@ -1,34 +1,40 @@
 package io.grape.benchmarks.failover;
 
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.FaultyCluster;
-import io.grape.testbed.process.Directories;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToDoubleFunction;
 import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Measures failover with default timeouts by repeatedly killing (SIGKILL), isolating or pausing (SIGSTOP) a group's
  * leader. Records the time until a new leader is elected and the longest gap between a client's acknowledged writes.
  */
-public final class FailoverBenchmark {
+@Command(
+        name = "failover",
+        description = "Measures election time and write downtime after a leader failure, and follower catch-up time.")
+public final class FailoverBenchmark extends ClusterBenchmark {
     private static final int NODES = 3;
     private static final int DIMENSION = 16;
     private static final String COLLECTION = "failover";
@@ -37,84 +43,66 @@ public final class FailoverBenchmark {
     /** Settling time after the preferred leader regains its group, which happens two seconds after it rejoins. */
     private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
-    private static final List<Column> COLUMNS = List.of(
-            new Column("times", 0),
-            Column.lowerIsBetter("election, p50 ms", 0),
-            Column.lowerIsBetter("election, max ms", 0),
-            Column.lowerIsBetter("write gap, p50 ms", 0),
-            Column.lowerIsBetter("write gap, max ms", 0),
-            Column.lowerIsBetter("writes given up", 0),
-            new Column("fault injection, p50 ms", 0));
+    @Option(names = "--times", description = "Repetitions of each leader fault: kill, isolate and pause.")
+    private int repetitions = 30;
 
-    private final FaultyCluster cluster;
-    private final GrapeClient client;
-    private final ClusterMonitor monitor;
-    private final PrintWriter progress;
-    private final RandomGenerator random =
-            RandomGeneratorFactory.of("L64X128MixRandom").create(1);
+    @Option(
+            names = "--groups",
+            paramLabel = "N",
+            description = "Data groups, or 0 for one per node. From 32, they hibernate.")
+    private int groups;
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param repetitions number of repetitions of each fault
-     * @param groups number of data groups, or 0 for one per node
-     * @param idleSeconds time without writes before each fault, which lets groups hibernate
-     */
-    public record Settings(int repetitions, int groups, double idleSeconds) {}
+    @Option(names = "--idle-seconds", description = "Time without writes before each leader fault.")
+    private double idleSeconds;
 
-    /** The fault injected into the leader. */
+    @Option(names = "--entries", description = "Number of entries written while a node is down.")
+    private int entries = 100_000;
+
+    @Option(names = "--partitions", description = "Number of two-second network partitions.")
+    private int partitions = 10;
+
+    private final RandomGenerator random = new SplittableRandom(1);
+    private FaultyCluster cluster;
+    private GrapeClient client;
+    private ClusterMonitor monitor;
+
     private enum LeaderFault {
-        KILLED("killed"),
-        ISOLATED("isolated"),
-        PAUSED("paused");
+        KILLED,
+        ISOLATED,
+        PAUSED
+    }
 
-        private final String label;
+    private record Trial(double injectionMs, double electionMs, double writeGapMs, long failedWrites) {}
 
-        LeaderFault(String label) {
-            this.label = label;
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of("--times", 1, "--entries", 500, "--partitions", 1);
+    }
+
+    @Override
+    protected void measure(Path home) throws IOException {
+        try (FaultyCluster faults = start(home.resolve("leaders"), groups);
+                BenchCluster nodes = new BenchCluster(faults.processes())) {
+            cluster = faults;
+            client = nodes.client();
+            monitor = new ClusterMonitor(nodes.processes(), client);
+            publish(measureFailover(), "failover");
+        }
+        try (FaultyCluster faults = start(home.resolve("catch-up"), 0);
+                BenchCluster nodes = new BenchCluster(faults.processes())) {
+            publish(new CatchUpBenchmark(faults, nodes).measure(entries, partitions), "catch-up");
         }
     }
 
-    private record Samples(
-            List<Double> electionMs, List<Double> writeGapMs, long failedWrites, List<Double> injectionMs) {}
-
-    private FailoverBenchmark(FaultyCluster cluster, GrapeClient client, PrintWriter progress) {
-        this.cluster = cluster;
-        this.client = client;
-        this.monitor = new ClusterMonitor(cluster.processes(), client);
-        this.progress = progress;
+    private static FaultyCluster start(Path directory, int dataGroups) throws IOException {
+        return FaultyCluster.start(directory, NODES, FaultyCluster.Options.defaults(List.of(), dataGroups));
     }
 
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory temporary directory on the disk under test; deleted afterwards
-     * @throws IOException if a process fails unexpectedly
-     */
-    public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
-        Path runDirectory = Directories.recreate(directory.toAbsolutePath());
-        try (FaultyCluster cluster = FaultyCluster.start(
-                runDirectory,
-                NODES,
-                FaultyCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, settings.groups()))) {
-            try (GrapeClient client =
-                    ClusterMonitor.connect(cluster.processes(), BenchCluster.TIMEOUT, BenchCluster.TIMEOUT)) {
-                return new FailoverBenchmark(cluster, client, progress).measure(runDirectory, settings);
-            }
-        } finally {
-            Directories.deleteRecursively(runDirectory);
-        }
-    }
-
-    private Report measure(Path runDirectory, Settings settings) throws IOException {
-        int repetitions = settings.repetitions();
+    private Report measureFailover() throws IOException {
         CollectionInfo collection = client.createCollection(COLLECTION, DIMENSION, Metric.EUCLIDEAN);
-        Report report = new Report("Leader failover", COLUMNS)
-                .metadata(MachineInfo.describe(runDirectory))
+        Report report = new Report("Leader failover")
                 .metadata("nodes", NODES + " processes on this machine, policy force, default timeouts")
-                .metadata(
-                        "groups",
-                        client.groupIds().size() + ", idle for " + settings.idleSeconds() + " s before each loss")
+                .metadata("groups", client.groupIds().size() + ", idle for " + idleSeconds + " s before each loss")
                 .metadata("election", "time from the fault until another node reports leadership in a higher term")
                 .metadata(
                         "write gap", "longest time between two acknowledged writes of one client with default settings")
@@ -123,71 +111,55 @@ public final class FailoverBenchmark {
                         "for a kill, time until the process exits; the OS closes its port slightly earlier")
                 .metadata("isolated", "all Raft messages are dropped; clients can still reach the node");
         for (LeaderFault fault : LeaderFault.values()) {
-            Samples samples = measureFault(fault, collection, settings);
-            report.addRow(
-                    "leader " + fault.label,
-                    repetitions,
-                    quantile(samples.electionMs(), 0.5),
-                    quantile(samples.electionMs(), 1),
-                    quantile(samples.writeGapMs(), 0.5),
-                    quantile(samples.writeGapMs(), 1),
-                    (double) samples.failedWrites(),
-                    quantile(samples.injectionMs(), 0.5));
+            String name = "leader " + fault.name().toLowerCase(Locale.ROOT);
+            List<Trial> trials = new ArrayList<>();
+            for (int i = 0; i < repetitions; i++) {
+                int groupId = client.groupIds().get(i % client.groupIds().size());
+                Trial trial = runTrial(fault, groupId, findPointInGroup(collection, groupId));
+                progress("%s: election %.0f ms, write gap %.0f ms", name, trial.electionMs(), trial.writeGapMs());
+                trials.add(trial);
+                recover();
+            }
+            double failedWrites =
+                    trials.stream().mapToDouble(Trial::failedWrites).sum();
+            report.row(name)
+                    .info("times", 0, repetitions)
+                    .lower("election, p50 ms", 0, quantile(trials, Trial::electionMs, 0.5))
+                    .lower("election, max ms", 0, quantile(trials, Trial::electionMs, 1))
+                    .lower("write gap, p50 ms", 0, quantile(trials, Trial::writeGapMs, 0.5))
+                    .lower("write gap, max ms", 0, quantile(trials, Trial::writeGapMs, 1))
+                    .lower("writes given up", 0, failedWrites)
+                    .info("fault injection, p50 ms", 0, quantile(trials, Trial::injectionMs, 0.5));
         }
         return report;
     }
 
-    /** Returns the value at a quantile between 0 and 1. */
-    static double quantile(List<Double> samples, double quantile) {
-        List<Double> sorted = samples.stream().sorted().toList();
-        return sorted.get((int) Math.round(quantile * (sorted.size() - 1)));
+    private static double quantile(List<Trial> trials, ToDoubleFunction<Trial> value, double quantile) {
+        double[] sorted = trials.stream().mapToDouble(value).sorted().toArray();
+        return sorted[(int) Math.round(quantile * (sorted.length - 1))];
     }
 
-    private Samples measureFault(LeaderFault fault, CollectionInfo collection, Settings settings) throws IOException {
-        List<Double> electionMs = new ArrayList<>();
-        List<Double> writeGapMs = new ArrayList<>();
-        List<Double> injectionMs = new ArrayList<>();
-        long failedWrites = 0;
-        List<Integer> groups = client.groupIds();
-        for (int i = 0; i < settings.repetitions(); i++) {
-            int groupId = groups.get(i % groups.size());
-            try (SteadyWriter writer = new SteadyWriter(
-                    cluster.processes().endpoints(), COLLECTION, findPointInGroup(collection, groupId))) {
-                Await.until("writes", BenchCluster.TIMEOUT, () -> writer.acknowledged() > 100);
-                NodeStatus leader = findLeader(groupId).orElseThrow();
-                if (settings.idleSeconds() > 0) {
-                    writer.pause();
-                    LockSupport.parkNanos(Math.round(settings.idleSeconds() * 1e9));
-                }
-                // Randomize the fault's timing within the heartbeat interval.
-                LockSupport.parkNanos(random.nextLong(TimeUnit.MILLISECONDS.toNanos(100)));
-                writer.resetMaxGap();
-                long startNs = System.nanoTime();
-                inject(fault, leader.nodeId());
-                writer.resume();
-                injectionMs.add((System.nanoTime() - startNs) / 1e6);
-                electionMs.add(awaitNewLeaderNs(groupId, leader, startNs) / 1e6);
-                long acknowledgedBefore = writer.acknowledged();
-                Await.until(
-                        "writes to resume",
-                        BenchCluster.TIMEOUT,
-                        () -> writer.acknowledged() > acknowledgedBefore + 50);
-                writeGapMs.add(writer.maxGapNs() / 1e6);
-                failedWrites += writer.failedWrites();
+    private Trial runTrial(LeaderFault fault, int groupId, long pointId) throws IOException {
+        ClientConfig defaults = cluster.processes().clientConfig().build();
+        try (GrapeClient application = GrapeClient.connect(defaults);
+                SteadyWriter writer = new SteadyWriter(new BenchCollection(application.on(COLLECTION)), pointId)) {
+            writer.awaitWrites(100);
+            NodeStatus leader = findLeader(groupId).orElseThrow();
+            if (idleSeconds > 0) {
+                writer.pause();
+                BenchCluster.pause(idleSeconds);
             }
-            progress.printf(
-                    Locale.ROOT,
-                    "%s %d of %d: group %d, election %.0f ms, write gap %.0f ms%n",
-                    fault.label,
-                    i + 1,
-                    settings.repetitions(),
-                    groupId,
-                    electionMs.getLast(),
-                    writeGapMs.getLast());
-            progress.flush();
-            recover();
+            // Randomize the fault's timing within the heartbeat interval.
+            BenchCluster.pause(random.nextDouble(0.1));
+            writer.resetMaxGap();
+            long startNs = System.nanoTime();
+            inject(fault, leader.nodeId());
+            writer.resume();
+            double injectionMs = (System.nanoTime() - startNs) / 1e6;
+            double electionMs = awaitNewLeaderNs(groupId, leader, startNs) / 1e6;
+            writer.awaitWrites(50);
+            return new Trial(injectionMs, electionMs, writer.maxGapNs() / 1e6, writer.finish());
         }
-        return new Samples(electionMs, writeGapMs, failedWrites, injectionMs);
     }
 
     private long findPointInGroup(CollectionInfo collection, int groupId) {

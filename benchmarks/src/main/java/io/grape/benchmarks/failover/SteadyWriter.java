@@ -1,65 +1,37 @@
 package io.grape.benchmarks.failover;
 
-import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.codecs.GrapeException;
-import java.util.List;
-import java.util.concurrent.CompletionException;
+import io.grape.benchmarks.harness.BackgroundTask;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.Outcome;
+import io.grape.cli.demo.cluster.Await;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/**
- * Overwrites one point about every 2 ms, using default client settings, and tracks the longest gap between
- * acknowledgements. Writes run on a dedicated thread, controlled from one other thread.
- */
+/** Overwrites one point about every 2 ms, on its own thread, and tracks the longest gap between acknowledgements. */
 final class SteadyWriter implements AutoCloseable {
     private static final long WRITE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private final GrapeClient client;
-    private final CollectionInfo collection;
-    private final long pointId;
-    private final Thread thread;
     private final AtomicLong acknowledged = new AtomicLong();
-    private final AtomicLong failedWrites = new AtomicLong();
+    private final BackgroundTask<Outcome> task;
     private volatile long lastAckNs = System.nanoTime();
     private volatile long maxGapNs;
     private volatile boolean isPaused;
-    private volatile boolean stopped;
 
-    /** @param pointId id of a point in the target group */
-    SteadyWriter(List<String> endpoints, String collection, long pointId) {
-        this.client =
-                GrapeClient.connect(ClientConfig.builder().endpoints(endpoints).build());
-        this.collection = client.collection(collection);
-        this.pointId = pointId;
-        this.thread = new Thread(this::write, "steady-writer");
-        thread.setDaemon(true);
-        thread.start();
+    SteadyWriter(BenchCollection collection, long pointId) {
+        task = Load.serial(number -> write(collection, pointId, number)).start();
     }
 
-    private void write() {
-        float[] vector = new float[collection.dimension()];
-        while (!stopped) {
-            if (!isPaused) {
-                write(vector);
-            }
-            LockSupport.parkNanos(WRITE_INTERVAL_NS);
-        }
-    }
-
-    private void write(float[] vector) {
-        try {
-            vector[0] = acknowledged.get() + 1;
-            client.upsert(collection, new PointBatch(vector.length).add(pointId, vector));
+    private void write(BenchCollection collection, long pointId, long number) {
+        LockSupport.parkNanos(WRITE_INTERVAL_NS);
+        if (!isPaused) {
+            collection.write(pointId, number).join();
             long nowNs = System.nanoTime();
             maxGapNs = Math.max(maxGapNs, nowNs - lastAckNs);
             lastAckNs = nowNs;
             acknowledged.incrementAndGet();
-        } catch (GrapeException | CompletionException e) {
-            failedWrites.incrementAndGet();
         }
     }
 
@@ -85,24 +57,19 @@ final class SteadyWriter implements AutoCloseable {
         return maxGapNs;
     }
 
-    /** Returns how many writes were acknowledged. */
-    long acknowledged() {
-        return acknowledged.get();
+    /** Waits until a number of further writes have been acknowledged. */
+    void awaitWrites(int count) {
+        long target = acknowledged.get() + count;
+        Await.until("writes", BenchCluster.TIMEOUT, () -> acknowledged.get() >= target);
     }
 
-    /** Returns the number of writes that failed after all retries. */
-    long failedWrites() {
-        return failedWrites.get();
+    /** Stops writing, and returns the number of writes that failed after all retries. */
+    long finish() {
+        return task.finish().failed();
     }
 
     @Override
     public void close() {
-        stopped = true;
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        client.close();
+        task.close();
     }
 }

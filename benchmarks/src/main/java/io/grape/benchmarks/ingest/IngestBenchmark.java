@@ -1,14 +1,12 @@
 package io.grape.benchmarks.ingest;
 
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.benchmarks.cluster.ProcStat;
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.ClusterBenchmark;
+import io.grape.benchmarks.harness.Points;
+import io.grape.benchmarks.harness.ProcStat;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.ClientConfig;
-import io.grape.client.GrapeClient;
 import io.grape.ingest.IngestProgress;
 import io.grape.ingest.IngestResult;
 import io.grape.ingest.IngestRun;
@@ -16,7 +14,6 @@ import io.grape.ingest.IngestSettings;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.model.schema.Metric;
-import io.grape.testbed.process.Directories;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,125 +24,86 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * Measures how fast {@code grape ingest} imports a file into one node and into three. Each round starts a new
- * cluster.
- */
-public final class IngestBenchmark {
+/** Measures how fast {@code grape ingest} imports a file into one node and into three. Each round starts a new cluster. */
+@Command(name = "ingest", description = "Measures the import rate of a file into one node and into three.")
+public final class IngestBenchmark extends ClusterBenchmark {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final int MAX_NODES = 3;
     private static final String COLLECTION = "points";
-    private static final List<Column> COLUMNS = List.of(
-            Column.higherIsBetter("points/s", 0),
-            Column.lowerIsBetter("seconds", 1),
-            Column.lowerIsBetter("CPU us/point", 1));
 
-    private final Path workDir;
-    private final Settings settings;
-    private final PrintWriter progress;
-    /** Results of each round, by row name. */
-    private final Map<String, List<double[]>> rounds = new LinkedHashMap<>();
+    @Option(names = "--points", description = "Number of points in the file.")
+    private int points = 330_000;
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param points number of points to import
-     * @param dimension vector dimension
-     * @param rounds number of rounds per cluster size, interleaved
-     * @param inFlight maximum number of unacknowledged writes
-     */
-    public record Settings(int points, int dimension, int rounds, int inFlight) {}
+    @Option(names = "--dimension", description = "Vector dimension.")
+    private int dimension = 100;
 
-    private IngestBenchmark(Path workDir, Settings settings, PrintWriter progress) {
-        this.workDir = workDir;
-        this.settings = settings;
-        this.progress = progress;
+    @Option(names = "--rounds", description = "Number of rounds per cluster size, interleaved.")
+    private int rounds = 3;
+
+    @Option(names = "--in-flight", description = "Maximum number of unacknowledged writes.")
+    private int inFlight = 16;
+
+    private final Report report = new Report("File import");
+
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of("--points", 1_000, "--rounds", 1);
     }
 
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory working directory on the disk under test; files created in it are deleted afterwards
-     * @param progress receives one line per import
-     * @throws IOException if a process or the disk fails
-     */
-    public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
-        Path workDir = directory.toAbsolutePath().resolve("ingest");
-        Directories.deleteRecursively(workDir);
-        Files.createDirectories(workDir);
-        try {
-            return new IngestBenchmark(workDir, settings, progress).measure();
-        } finally {
-            Directories.deleteRecursively(workDir);
+    @Override
+    protected void measure(Path home) throws IOException {
+        Path file = writeFile(home.resolve("points.fvecs"));
+        for (int round = 0; round < rounds; round++) {
+            ingestTwice(1, file, "one node");
+            ingestTwice(3, file, "3 nodes, 3 replicas");
         }
-    }
-
-    private Report measure() throws IOException {
-        Path file = writeFile();
-        for (int round = 0; round < settings.rounds(); round++) {
-            ingest(1, file);
-            ingest(MAX_NODES, file);
-        }
-        Report report = new Report("File import", COLUMNS)
-                .metadata(MachineInfo.describe(workDir))
-                .metadata("points", settings.points() + " with " + settings.dimension() + " dimensions")
-                .metadata("requests in flight", Integer.toString(settings.inFlight()))
+        report.metadata("points", points + " with " + dimension + " dimensions")
+                .metadata("requests in flight", Integer.toString(inFlight))
                 .metadata("nodes", "processes that share this machine and disk, sync policy force");
-        rounds.forEach(report::addRounds);
-        return report;
+        publish(report, "ingest");
     }
 
-    private static String rowName(int nodes) {
-        return nodes == 1 ? "one node" : nodes + " nodes, " + nodes + " replicas";
-    }
-
-    /** Imports the file twice: first into a cold cluster, then again after JIT warm-up. */
-    private void ingest(int nodes, Path file) throws IOException {
-        Path directory = workDir.resolve("nodes");
-        Config spec = new Config(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, "");
-        try (BenchCluster cluster = BenchCluster.start(directory, spec);
-                GrapeClient client = cluster.connect(TIMEOUT)) {
-            ingest(cluster, client, file, rowName(nodes) + ", just started");
-            client.dropCollection(COLLECTION);
-            cluster.awaitWarmUp();
-            ingest(cluster, client, file, rowName(nodes));
-        } finally {
-            Directories.deleteRecursively(directory);
+    /** Imports the file into a cold cluster, and again after JIT warm-up. */
+    private void ingestTwice(int nodes, Path file, String name) throws IOException {
+        try (BenchCluster cluster = BenchCluster.ofNodes(nodes).start(file.getParent())) {
+            ingest(cluster, file, name + ", just started");
+            cluster.client().dropCollection(COLLECTION);
+            cluster.awaitQuiet();
+            ingest(cluster, file, name);
         }
     }
 
-    private void ingest(BenchCluster cluster, GrapeClient client, Path file, String name) throws IOException {
-        client.createCollection(COLLECTION, settings.dimension(), Metric.EUCLIDEAN);
-        double cpuBefore = cpuSeconds(cluster);
-        IngestResult result = importFile(cluster.processes(), file);
-        double cpuMicros = (cpuSeconds(cluster) - cpuBefore) * 1e6 / settings.points();
-        long storedPoints = client.collection(COLLECTION).points();
-        if (storedPoints != settings.points() || result.points() != settings.points()) {
-            throw new IOException(
-                    "import is incomplete: collection has " + storedPoints + " points, expected " + settings.points());
+    private void ingest(BenchCluster cluster, Path file, String name) throws IOException {
+        cluster.createCollection(COLLECTION, dimension, Metric.EUCLIDEAN);
+        // This process is the client, and the nodes are its descendants.
+        List<Long> self = List.of(ProcessHandle.current().pid());
+        double cpuBefore = ProcStat.totalCpuSeconds(self);
+        double seconds = importFile(cluster.processes(), file).elapsedNs() / 1e9;
+        double cpuSeconds = ProcStat.totalCpuSeconds(self) - cpuBefore;
+        long stored = cluster.client().collection(COLLECTION).points();
+        if (stored != points) {
+            throw new IOException("import is incomplete: collection has " + stored + " points, expected " + points);
         }
-        double seconds = result.elapsedNs() / 1e9;
-        double rate = settings.points() / seconds;
-        rounds.computeIfAbsent(name, _ -> new ArrayList<>()).add(new double[] {rate, seconds, cpuMicros});
-        progress.printf(Locale.ROOT, "%s: %,.0f points/s%n", name, rate).flush();
+        report.round(name)
+                .higher("points/s", 0, points / seconds)
+                .lower("seconds", 1, seconds)
+                .lower("CPU us/point", 1, 1e6 * cpuSeconds / points);
+        progress("%s: %,.0f points/s", name, points / seconds);
     }
 
     private IngestResult importFile(LocalCluster cluster, Path file) throws IOException {
         IngestSettings ingestSettings = new IngestSettings(
-                settings.inFlight(),
+                inFlight,
                 Double.POSITIVE_INFINITY,
                 null,
                 TIMEOUT,
                 Duration.ofSeconds(1),
-                workDir.resolve(COLLECTION + ".state"),
-                workDir.resolve(COLLECTION + ".rejects"));
+                file.resolveSibling(COLLECTION + ".state"),
+                file.resolveSibling(COLLECTION + ".rejects"));
         IngestRun.Request request = new IngestRun.Request(
                 Inputs.inspect(List.of(file), ReadOptions.DEFAULTS),
                 COLLECTION,
@@ -163,26 +121,16 @@ public final class IngestBenchmark {
                 .run(noProgress);
     }
 
-    private Path writeFile() throws IOException {
-        Path file = workDir.resolve("points.fvecs");
-        Random random = new Random(20_26);
-        ByteBuffer row = ByteBuffer.allocate(Integer.BYTES + settings.dimension() * Float.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN);
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
-            for (int point = 0; point < settings.points(); point++) {
-                row.clear().putInt(settings.dimension());
-                for (int i = 0; i < settings.dimension(); i++) {
-                    row.putFloat((float) random.nextGaussian());
-                }
+    private Path writeFile(Path file) throws IOException {
+        ByteBuffer row = ByteBuffer.allocate(Integer.BYTES + dimension * Float.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(dimension);
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+            for (int point = 0; point < points; point++) {
+                row.asFloatBuffer().put(Points.randomVector(point, dimension));
                 out.write(row.array());
             }
         }
         return file;
-    }
-
-    /** Returns the CPU time of the nodes and of this process, which is the client. */
-    private static double cpuSeconds(BenchCluster cluster) throws IOException {
-        return cluster.usage().cpuSeconds()
-                + ProcStat.of(ProcessHandle.current().pid()).cpuSeconds();
     }
 }

@@ -1,7 +1,7 @@
 /**
  * Measures allocation, garbage collection and memory growth of nodes under a long, steady load.
  *
- * <p>The calling thread drives the benchmark and sends writes; a second thread sends searches.
+ * <p>The calling thread samples the nodes. Writes and searches have a thread each.
  */
 @NullMarked
 package io.grape.benchmarks.memory;

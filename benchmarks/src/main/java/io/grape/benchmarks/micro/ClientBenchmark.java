@@ -1,7 +1,8 @@
 package io.grape.benchmarks.micro;
 
-import io.grape.benchmarks.cluster.BenchCluster;
+import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.client.CallbackClient;
+import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GetCallback;
@@ -68,10 +69,12 @@ public class ClientBenchmark {
     @Setup
     public void setUp() throws IOException {
         directory = Files.createTempDirectory("grape-client-benchmark");
-        cluster = BenchCluster.start(
-                directory, new BenchCluster.Config(nodes, GROUPS, 0, 0, "none", BenchCluster.DEFAULT_JVM_OPTIONS, ""));
-        client = cluster.connectWithMaxInFlight(BenchCluster.TIMEOUT);
-        collection = cluster.createCollection(client, "points", vector.length, Metric.EUCLIDEAN);
+        cluster = BenchCluster.ofNodes(nodes)
+                .set("groups", GROUPS)
+                .syncPolicy("none")
+                .start(directory);
+        client = cluster.connect(config -> config.maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT));
+        collection = client.createCollection("points", vector.length, Metric.EUCLIDEAN);
         callbacks = client.callbacks(BenchCluster.TIMEOUT);
         for (long id : ids) {
             batch.add(id, vector);
@@ -85,7 +88,7 @@ public class ClientBenchmark {
 
     @TearDown
     public void tearDown() throws IOException {
-        client.close();
+
         cluster.close();
         Directories.deleteRecursively(directory);
     }

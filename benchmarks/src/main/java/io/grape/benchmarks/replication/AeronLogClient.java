@@ -6,9 +6,12 @@ import io.aeron.cluster.client.EgressListener;
 import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.Header;
 import io.grape.transport.driver.IdleMode;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -17,16 +20,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class AeronLogClient implements LogClient, EgressListener {
     private static final long KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final CommitListener listener;
+    private final Long2ObjectHashMap<CompletableFuture<Void>> pending = new Long2ObjectHashMap<>();
+    private final IdleStrategy backPressure;
     private final MediaDriver driver;
     private final AeronCluster cluster;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[1 << 16]);
     private int entryBytes = Long.BYTES;
     private long nextKeepAliveNs = System.nanoTime();
 
-    AeronLogClient(String ingressEndpoints, String idleStrategy, CommitListener listener) {
-        this.listener = listener;
+    AeronLogClient(String ingressEndpoints, String idleStrategy) {
         IdleMode idle = IdleMode.of(idleStrategy);
+        this.backPressure = idle.newStrategy();
         // The driver directory is in shared memory, as it is for Grape.
         this.driver = MediaDriver.launch(AeronTuning.driver(CommonContext.generateRandomDirName(), idle));
         try {
@@ -50,9 +54,18 @@ final class AeronLogClient implements LogClient, EgressListener {
     }
 
     @Override
-    public boolean offer(long correlationId) {
-        entry.putLong(0, correlationId);
-        return cluster.offer(entry, 0, entryBytes) > 0;
+    public CompletableFuture<?> append(long number) {
+        CompletableFuture<Void> commit = new CompletableFuture<>();
+        pending.put(number, commit);
+        entry.putLong(0, number);
+        while (cluster.offer(entry, 0, entryBytes) < 0) {
+            if (cluster.isClosed()) {
+                throw new IllegalStateException("the cluster closed the session");
+            }
+            backPressure.idle(poll());
+        }
+        poll();
+        return commit;
     }
 
     @Override
@@ -68,7 +81,7 @@ final class AeronLogClient implements LogClient, EgressListener {
     @Override
     public void onMessage(
             long clusterSessionId, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
-        listener.onCommit(buffer.getLong(offset));
+        pending.remove(buffer.getLong(offset)).complete(null);
     }
 
     @Override

@@ -4,30 +4,27 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Client of a {@link BareLogSystem}. Like Grape's client, it receives acknowledgements on its own thread. */
+/** Client of a {@link BareLogMember}. Like Grape's client, it receives acknowledgements on its own thread. */
 final class BareLogClient implements LogClient {
-    private static final int MAX_IN_FLIGHT = 1 << 12;
+    private record Pending(long endPosition, CompletableFuture<Void> commit) {}
 
-    private final long[] endPositions = new long[MAX_IN_FLIGHT];
-    private final long[] correlationIds = new long[MAX_IN_FLIGHT];
-    private final AtomicLong offered = new AtomicLong();
-    private final AtomicLong committed = new AtomicLong();
+    private final Queue<Pending> pending = new ConcurrentLinkedQueue<>();
     private final SocketChannel leader;
     private final CompletableFuture<Void> receiver;
     private ByteBuffer entry = ByteBuffer.allocateDirect(BareLogStore.HEADER_BYTES);
     private long position;
 
-    BareLogClient(String port, CommitListener listener) {
+    BareLogClient(String port) {
         try {
             leader = BareLogMember.connect(BareLogMember.loopback(port));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        receiver = CompletableFuture.runAsync(
-                () -> receive(listener), Thread.ofPlatform().daemon()::start);
+        receiver = CompletableFuture.runAsync(this::receive, Thread.ofPlatform().daemon()::start);
     }
 
     @Override
@@ -36,48 +33,33 @@ final class BareLogClient implements LogClient {
     }
 
     @Override
-    public boolean offer(long correlationId) {
-        long count = offered.get();
-        if (count - committed.get() == MAX_IN_FLIGHT) {
-            return false;
-        }
+    public CompletableFuture<?> append(long number) {
+        CompletableFuture<Void> commit = new CompletableFuture<>();
         position += entry.capacity();
-        endPositions[slot(count)] = position;
-        correlationIds[slot(count)] = correlationId;
-        offered.setRelease(count + 1);
+        pending.add(new Pending(position, commit));
         try {
-            BareLogMember.writeAll(leader, BareLogStore.encode(entry, (int) (correlationId % GrapeLogClient.ID_COUNT)));
+            BareLogMember.writeAll(leader, BareLogStore.encode(entry, (int) (number % GrapeLogClient.ID_COUNT)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return true;
+        return commit;
     }
 
-    private void receive(CommitListener listener) {
+    private void receive() {
         ByteBuffer acknowledgement = ByteBuffer.allocateDirect(Long.BYTES);
-        long count = 0;
+
         try {
             while (leader.read(acknowledgement) >= 0) {
                 if (!acknowledgement.hasRemaining()) {
                     long commitPosition = acknowledgement.clear().getLong(0);
-                    while (count < offered.get() && endPositions[slot(count)] <= commitPosition) {
-                        listener.onCommit(correlationIds[slot(count++)]);
+                    while (!pending.isEmpty() && pending.element().endPosition() <= commitPosition) {
+                        pending.remove().commit().complete(null);
                     }
-                    committed.setRelease(count);
                 }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static int slot(long count) {
-        return (int) (count % MAX_IN_FLIGHT);
-    }
-
-    @Override
-    public int poll() {
-        return 0;
     }
 
     /** Waits for the remaining acknowledgements. */

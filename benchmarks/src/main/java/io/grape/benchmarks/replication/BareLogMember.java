@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A single-threaded member of a {@link BareLogSystem}. Each socket read is one batch. The log is a preallocated file
+ * A lower bound on the cost of a replicated write: one of three processes that copy bytes over TCP, sync them and store
+ * them as points. There are no elections, sessions, validation, log checksums, checkpoints or recovery.
+ *
+ * <p>The member has one thread. Each socket read is one batch. The log is a preallocated file
  * that is overwritten cyclically, like recycled journal segments. The member exits when its one connection closes.
  *
  * <p>Arguments: directory, whether to sync, member number from 0, then the ports of all members.

@@ -15,7 +15,7 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores each entry of a {@link BareLogSystem} as a point. An entry starts with its length and the point id, both
+ * Stores each entry of a {@link BareLogMember} as a point. An entry starts with its length and the point id, both
  * little-endian int32, and the whole entry is the vector. A full store is discarded instead of compacted. Not
  * thread-safe.
  */

@@ -1,34 +1,19 @@
 package io.grape.benchmarks.replication;
 
-/**
- * A client of a replicated log. One thread offers and polls. Listener callbacks run on a single thread, which may be
- * a different one.
- */
+import java.util.concurrent.CompletableFuture;
+
+/** A client of a replicated log. One thread appends and polls. */
 interface LogClient extends AutoCloseable {
-    /** Receives exactly one callback per entry. */
-    interface CommitListener {
-        /** Called when the entry has committed. */
-        void onCommit(long correlationId);
-
-        /** Called when the entry was rejected or its outcome is unknown. */
-        void onFailure(long correlationId, String reason);
-    }
-
     /** Sets the size of subsequent entries. Must be called with no entries in flight. */
     void setEntryBytes(int bytes);
 
-    /**
-     * Tries to send an entry without blocking.
-     *
-     * @param correlationId id passed back to the {@link CommitListener}
-     * @return false under backpressure, in which case the caller may retry
-     */
-    boolean offer(long correlationId);
+    /** Sends an entry, blocking under back-pressure. The result completes when the entry has committed. */
+    CompletableFuture<?> append(long number);
 
-    /**
-     * Delivers pending completions and returns their number. Returns 0 if the client delivers them on its own thread.
-     */
-    int poll();
+    /** Delivers pending completions and returns their number, unless the client does so on its own thread. */
+    default int poll() {
+        return 0;
+    }
 
     @Override
     void close();

@@ -11,7 +11,7 @@ import java.util.List;
  * else is production code, so the difference from a normal node is the cost of storage.
  */
 final class LogOnlyNode {
-    static final String NAME = "log-only";
+
     static final List<MethodReplacement> REPLACEMENTS =
             List.of(new MethodReplacement("io.grape.store.state.UpsertHandler", "writePoints", CodeBuilder::return_));
 

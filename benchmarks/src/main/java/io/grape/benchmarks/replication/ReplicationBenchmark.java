@@ -1,23 +1,28 @@
 package io.grape.benchmarks.replication;
 
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.ClusterBenchmark;
+import io.grape.benchmarks.harness.Fork;
+import io.grape.benchmarks.harness.Outcome;
+import io.grape.benchmarks.replication.Workload.Trial;
+import io.grape.benchmarks.report.LineChart;
+import io.grape.benchmarks.report.LineChart.Axis;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.report.chart.Axis;
-import io.grape.benchmarks.report.chart.LineChart;
-import io.grape.benchmarks.report.chart.LineChart.Point;
-import io.grape.testbed.process.ChildJvm;
+import io.grape.cli.OptionRules;
+import io.grape.platform.JavaCommand;
 import io.grape.testbed.process.Directories;
+import io.grape.testbed.process.NodeLaunchCommand;
+import io.grape.transport.Channels;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import org.HdrHistogram.Histogram;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Compares replication throughput and latency across systems, producing one report per entry size.
@@ -25,10 +30,10 @@ import org.HdrHistogram.Histogram;
  * <p>Rounds are interleaved (A B A B), and each uses new processes and empty directories. Tables show the median
  * across rounds; charts merge the histograms of all rounds.
  */
-public final class ReplicationBenchmark {
-    /** Comma-separated names of the systems that Grape can be compared with. */
-    public static final String BASELINES = "log-only,bare-store,aeron-cluster";
-
+@Command(
+        name = "replication",
+        description = "Compares commit latency and throughput on three nodes with Aeron Cluster.")
+public final class ReplicationBenchmark extends ClusterBenchmark {
     static final int MEMBERS = 3;
 
     /** All members use the same small heap, because bulk data is stored off-heap. */
@@ -36,131 +41,144 @@ public final class ReplicationBenchmark {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(2);
     private static final double[] PERCENTILES = {0, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99};
-    private static final List<Column> COLUMNS = List.of(
-            Column.higherIsBetter("entries/s", 0),
-            Column.lowerIsBetter("p50 us", 0),
-            Column.lowerIsBetter("p99 us", 0),
-            Column.lowerIsBetter("p99.9 us", 0),
-            Column.lowerIsBetter("p99.99 us", 0),
-            Column.lowerIsBetter("max ms", 1),
-            Column.lowerIsBetter("not acknowledged", 0),
-            Column.lowerIsBetter("CPU us/entry", 1),
-            new Column("CPU steal %", 1));
+    private static final List<String> PEERS = List.of("log-only", "bare-store", "aeron-cluster");
 
-    private record Key(SystemUnderTest.Launcher system, int size, LoadLevel level) {
-        String rowName() {
-            return system.name() + ", " + level.label();
+    @Option(names = "--rates", split = ",", paramLabel = "N", description = "Open-loop rates in entries per second.")
+    private List<Integer> rates = List.of(1000, 5000);
+
+    @Option(
+            names = "--windows",
+            split = ",",
+            paramLabel = "N",
+            description = "Closed-loop limits on entries in flight.")
+    private List<Integer> windows = List.of(1, 64, 256, 1024);
+
+    @Option(
+            names = "--load-percent",
+            split = ",",
+            description = "Open-loop rates as percentages of each system's peak.")
+    private List<Integer> loadPercents = List.of(50, 80);
+
+    @Option(names = "--sizes", split = ",", paramLabel = "BYTES", description = "Entry sizes.")
+    private List<Integer> sizes = List.of(64, 512, 1024, 3072);
+
+    @Option(names = "--policies", split = ",", description = "Sync policies: force (fsync) or none (page cache).")
+    private List<String> policies = List.of("force", "none");
+
+    @Option(names = "--peers", split = ",", paramLabel = "NAME", description = "Systems to compare with Grape.")
+    private List<String> peers = PEERS;
+
+    @Option(names = "--no-peers", description = "Benchmark Grape only.")
+    private boolean noPeers;
+
+    @Option(
+            names = "--groups",
+            description = "Grape's data groups: 1 matches the peers' single log; 0 is one per node.")
+    private int groups = 1;
+
+    @Option(names = "--rounds", description = "Number of rounds per system.")
+    private int rounds = 4;
+
+    @Option(names = "--seconds", description = "Duration of each measurement.")
+    private double seconds = 5;
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time before the first measurement.")
+    private double warmUpSeconds = 60;
+
+    @Option(names = "--idle", description = "Idle strategy: backoff, yield or busy-spin.")
+    private String idleStrategy = "backoff";
+
+    @Option(names = "--mtu", paramLabel = "BYTES", description = "Maximum datagram size; 1408 models a real network.")
+    private int mtuLength = Channels.LOOPBACK_MTU_LENGTH;
+
+    @Override
+    protected void validate(OptionRules rules) {
+        rules.excludes("--no-peers", "--peers");
+        if (!PEERS.containsAll(peers)) {
+            throw new ParameterException(spec.commandLine(), "--peers must be among " + PEERS + ", but is " + peers);
         }
     }
 
-    private final Path directory;
-    private final Workload workload;
-    private final int rounds;
-    private final int groups;
-    private final Map<Key, List<TrialResult>> results = new LinkedHashMap<>();
-
-    private ReplicationBenchmark(Path directory, Workload workload, int rounds, int groups) {
-        this.groups = groups;
-        this.directory = directory;
-        this.workload = workload;
-        this.rounds = rounds;
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of(
+                "--sizes",
+                List.of(512),
+                "--rates",
+                List.of(100),
+                "--windows",
+                List.of(4),
+                "--load-percent",
+                List.of(50),
+                "--seconds",
+                0.3,
+                "--warm-up",
+                0.3,
+                "--rounds",
+                1);
     }
 
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory working directory on the disk under test; files created in it are deleted afterwards
-     * @param policy sync policy: force or none
-     * @param baselines systems to compare Grape with, from {@link #BASELINES}
-     * @param groups number of Grape data groups, or 0 for one per node
-     * @return one report per entry size, keyed by file name
-     * @throws IOException if a process fails; the message includes its last output
-     */
-    public static Map<String, Report> run(
-            Path directory, String policy, List<String> baselines, int groups, Workload workload, int rounds)
-            throws IOException {
-        List<SystemUnderTest.Launcher> systems = new ArrayList<>();
-        systems.add(
-                new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups, false));
-        for (String baseline : baselines) {
-            systems.add(baselineLauncher(baseline, policy, groups, workload));
-        }
-        ReplicationBenchmark benchmark = new ReplicationBenchmark(directory, workload, rounds, groups);
-        Map<String, String> machine = machine(directory);
-        for (int round = 0; round < rounds; round++) {
-            for (SystemUnderTest.Launcher system : systems) {
-                benchmark.runRound(system, round);
-            }
-        }
-        Map<String, Report> reports = new LinkedHashMap<>();
-        for (int size : workload.entrySizes()) {
-            reports.put("replication-" + policy + "-" + size, benchmark.report(policy, size, machine));
-        }
-        return reports;
-    }
-
-    private static SystemUnderTest.Launcher baselineLauncher(String name, String policy, int groups, Workload workload)
-            throws IOException {
-        boolean sync = policy.equals("force");
-        if (name.equals(LogOnlyNode.NAME)) {
-            return new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups, true);
-        }
-        if (name.equals(BareLogSystem.NAME)) {
-            return new BareLogSystem.BareLauncher(sync);
-        }
-        if (name.equals(AeronSystem.NAME)) {
-            return new AeronSystem.AeronLauncher(sync ? 1 : 0, workload.idleStrategy(), workload.mtuLength());
-        }
-        throw new IOException("unknown system '" + name + "'; expected one of " + BASELINES);
-    }
-
-    private static Map<String, String> machine(Path directory) throws IOException {
-        Files.createDirectories(directory);
-        return MachineInfo.describe(directory);
-    }
-
-    private void runRound(SystemUnderTest.Launcher launcher, int round) throws IOException {
-        Path home = Directories.recreate(directory.toAbsolutePath().resolve(launcher.kind() + "-" + round));
-        try (SystemUnderTest system = launcher.start(home)) {
-            String processIds =
-                    system.processIds().stream().map(String::valueOf).collect(Collectors.joining(","));
-            List<String> arguments = new ArrayList<>(List.of(launcher.kind(), system.address(), processIds));
-            arguments.addAll(workload.toArguments());
-            Path log = home.resolve("client.log");
-            List<String> options = new ArrayList<>(AeronTuning.jvmOptions(workload.mtuLength()));
-            options.addAll(launcher.clientOptions());
-            try (ChildJvm client =
-                    ChildJvm.start(ClientMain.class.getName(), launcher.clientClassPath(), options, log, arguments)) {
-                client.awaitExit(CONNECT_TIMEOUT.plusMillis((long) (workload.totalSeconds() * 2_000)));
-                for (String line : client.outputLines()) {
-                    TrialResult.parse(line)
-                            .ifPresent(trial -> results.computeIfAbsent(
-                                            new Key(launcher, trial.entryBytes(), trial.level()),
-                                            key -> new ArrayList<>())
-                                    .add(trial));
+    @Override
+    protected void measure(Path home) throws IOException {
+        List<String> systems = new ArrayList<>(noPeers ? List.of() : peers);
+        systems.addFirst("grape");
+        Workload workload = new Workload(sizes, rates, windows, loadPercents, seconds, warmUpSeconds, idleStrategy);
+        Duration timeout = CONNECT_TIMEOUT.plusSeconds(Math.round(2 * workload.totalSeconds()));
+        for (String policy : policies) {
+            Map<String, List<Trial>> trials = new LinkedHashMap<>();
+            for (int round = 0; round < rounds; round++) {
+                for (String name : systems) {
+                    try (SystemUnderTest system = start(name, policy, Directories.recreate(home))) {
+                        var client = workload.task(system.connector(), system.pids());
+                        trials.computeIfAbsent(system.name(), _ -> new ArrayList<>())
+                                .addAll(Fork.call(client, AeronTuning.jvmOptions(mtuLength), home, timeout));
+                    }
                 }
             }
+            for (int size : sizes) {
+                publish(report(policy, size, trials), "replication-" + policy + "-" + size);
+            }
         }
-        Directories.deleteRecursively(home);
     }
 
-    private Report report(String policy, int size, Map<String, String> machine) {
-        Report report = new Report("Replication, entries of " + size + " B, durability " + policy, COLUMNS)
-                .metadata(machine)
+    private SystemUnderTest start(String name, String policy, Path home) throws IOException {
+        List<String> options = AeronTuning.jvmOptions(mtuLength);
+        boolean sync = policy.equals("force");
+        return switch (name) {
+            case "aeron-cluster" -> SystemUnderTest.aeronCluster(home, sync ? 1 : 0, idleStrategy, options);
+            case "bare-store" -> SystemUnderTest.bareLog(home, sync, options);
+            case "log-only" ->
+                startGrape("Grape without storage", JavaCommand.of(LogOnlyNode.class.getName(), options), policy, home);
+            default -> startGrape("Grape", NodeLaunchCommand.of(options), policy, home);
+        };
+    }
+
+    /** Indexing is disabled, because the other systems only replicate and acknowledge. */
+    private SystemUnderTest startGrape(String name, List<String> program, String policy, Path home) throws IOException {
+        BenchCluster cluster = BenchCluster.ofNodes(MEMBERS)
+                .program(program)
+                .syncPolicy(policy)
+                .set("groups", groups)
+                .yaml("aeron: {idle: " + idleStrategy + "}")
+                .yaml("index: {enabled: false}")
+                .start(home);
+        return SystemUnderTest.grape(name + ", " + policy, cluster, idleStrategy);
+    }
+
+    private Report report(String policy, int size, Map<String, List<Trial>> trialsBySystem) {
+        Report report = new Report("Replication, entries of " + size + " B, durability " + policy)
                 .metadata("members", MEMBERS + " processes and one client process, loopback")
-                .metadata("idle strategy", workload.idleStrategy() + ", for both members and clients")
+                .metadata("idle strategy", idleStrategy + ", for both members and clients")
                 .metadata(
                         "datagrams",
-                        "up to " + workload.mtuLength()
+                        "up to " + mtuLength
                                 + " B for Grape and Aeron Cluster, with the same socket buffers and window")
                 .metadata("rates", "open loop; latency measured from the scheduled send time")
                 .metadata("windows", "closed loop; number of entries in flight")
                 .metadata(
                         "saturation",
                         "a system's highest closed-loop throughput in the round; percentages of it run open loop")
-                .metadata(
-                        "rounds",
-                        rounds + " interleaved, " + workload.seconds() + " s per trial, new processes in each round")
+                .metadata("rounds", rounds + " interleaved, " + seconds + " s per trial, new processes in each round")
                 .metadata("Grape groups", groups == 0 ? "one per node" : Integer.toString(groups))
                 .metadata(
                         "Grape",
@@ -169,48 +187,40 @@ public final class ReplicationBenchmark {
                         "Aeron Cluster",
                         "message of the entry size, acknowledged with 8 bytes by the clustered service")
                 .metadata("processor time", "user and system time of the three members and the client")
-                .metadata("warm-up", workload.warmUpSeconds() + " s");
-        List<LineChart.Series> latencies = new ArrayList<>();
-        results.forEach((key, trials) -> {
-            if (key.size() == size) {
-                report.addRounds(
-                        key.rowName(),
-                        trials.stream().map(ReplicationBenchmark::rowValues).toList());
-                if (key.level().kind() == LoadLevel.Kind.RATE) {
-                    latencies.add(percentiles(key.rowName(), trials));
+                .metadata("warm-up", warmUpSeconds + " s");
+        Map<String, Outcome> atFixedRates = new LinkedHashMap<>();
+        trialsBySystem.forEach((system, trials) -> {
+            for (Trial trial : trials) {
+                if (trial.entryBytes() == size) {
+                    String name = system + ", " + trial.level();
+                    addRound(report.round(name), trial.outcome(), trial.cpuSeconds());
+                    if (name.endsWith("/s")) {
+                        atFixedRates.merge(name, trial.outcome(), Outcome::plus);
+                    }
                 }
             }
         });
-        report.addChart(new LineChart(
+        LineChart chart = report.chart(
                 "Commit round trip, " + size + " B, " + policy,
-                Axis.percentiles(),
-                Axis.logarithmic("latency from scheduled time (us)"),
-                latencies));
+                Axis.logarithmic("exceeded by one request in"),
+                Axis.logarithmic("latency from scheduled time (us)"));
+        atFixedRates.forEach((name, outcome) -> {
+            for (double percentile : PERCENTILES) {
+                chart.add(name, 100 / (100 - percentile), outcome.percentileUs(percentile));
+            }
+        });
         return report;
     }
 
-    private static LineChart.Series percentiles(String name, List<TrialResult> trials) {
-        Histogram merged = trials.getFirst().latencyNs().copy();
-        trials.subList(1, trials.size()).forEach(line -> merged.add(line.latencyNs()));
-        List<Point> points = new ArrayList<>();
-        for (double percentile : PERCENTILES) {
-            points.add(new Point(Axis.percentile(percentile), merged.getValueAtPercentile(percentile) / 1e3));
-        }
-        return new LineChart.Series(name, points);
-    }
-
-    private static double[] rowValues(TrialResult trial) {
-        Histogram latency = trial.latencyNs();
-        return new double[] {
-            trial.perSecond(),
-            latency.getValueAtPercentile(50) / 1e3,
-            latency.getValueAtPercentile(99) / 1e3,
-            latency.getValueAtPercentile(99.9) / 1e3,
-            latency.getValueAtPercentile(99.99) / 1e3,
-            latency.getMaxValue() / 1e6,
-            trial.failed(),
-            trial.cpuMicrosPerEntry(),
-            trial.cpuUsage().stealPercent()
-        };
+    private static void addRound(Report.Row row, Outcome outcome, double cpuSeconds) {
+        row.higher("entries/s", 0, outcome.responsesPerSecond())
+                .lower("p50 us", 0, outcome.percentileUs(50))
+                .lower("p99 us", 0, outcome.percentileUs(99))
+                .lower("p99.9 us", 0, outcome.percentileUs(99.9))
+                .lower("p99.99 us", 0, outcome.percentileUs(99.99))
+                .lower("max ms", 1, outcome.percentileMs(100))
+                .lower("not acknowledged", 0, (double) outcome.failed())
+                .lower("CPU us/entry", 1, 1e6 * cpuSeconds / outcome.responses())
+                .info("CPU steal %", 1, outcome.stealPercent());
     }
 }

@@ -1,9 +1,15 @@
 package io.grape.benchmarks.replication;
 
+import io.grape.benchmarks.harness.Fork;
+import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.Outcome;
+import io.grape.benchmarks.harness.ProcStat;
+import io.grape.transport.driver.IdleMode;
+import java.io.Serializable;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.function.DoubleSupplier;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * The workload that a client process runs against one cluster. Each combination of entry size and load level is one
@@ -16,82 +22,98 @@ import java.util.stream.Collectors;
  * @param seconds duration of each trial
  * @param warmUpSeconds duration of the warm-up before the first trial
  * @param idleStrategy idle strategy of members and client: backoff, yield or busy-spin
- * @param mtuLength MTU in bytes for the Aeron-based systems
  */
-public record Workload(
+record Workload(
         List<Integer> entrySizes,
         List<Integer> rates,
         List<Integer> windows,
         List<Integer> loadPercents,
         double seconds,
         double warmUpSeconds,
-        String idleStrategy,
-        int mtuLength) {
-    /**
-     * Validates and copies the lists.
-     *
-     * @throws IllegalArgumentException if load percentages are given without a window
-     */
-    public Workload {
-        entrySizes = List.copyOf(entrySizes);
-        rates = List.copyOf(rates);
-        windows = List.copyOf(windows);
-        loadPercents = List.copyOf(loadPercents);
-        if (windows.isEmpty() && !loadPercents.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "load percentages require at least one window to measure saturation throughput");
-        }
-    }
+        String idleStrategy)
+        implements Serializable {
+    private static final int WARM_UP_WINDOW = 64;
+    private static final double WARM_UP_PASS_SECONDS = 10;
 
-    /**
-     * Returns the load levels in execution order. Percentages come last because they depend on the closed-loop
-     * results.
-     */
-    List<LoadLevel> levels() {
-        List<LoadLevel> levels = new ArrayList<>();
-        rates.forEach(rate -> levels.add(new LoadLevel(LoadLevel.Kind.RATE, rate)));
-        windows.forEach(window -> levels.add(new LoadLevel(LoadLevel.Kind.WINDOW, window)));
-        loadPercents.forEach(percent -> levels.add(new LoadLevel(LoadLevel.Kind.SATURATION_PERCENT, percent)));
-        return levels;
-    }
+    /** The result of one trial, with the CPU time of the members and the client. */
+    record Trial(int entryBytes, String level, Outcome outcome, double cpuSeconds) implements Serializable {}
 
-    /** Returns the planned duration of the warm-up and all trials, excluding connection time. */
+    /** Returns the planned duration of the warm-up and all trials. */
     double totalSeconds() {
-        return warmUpSeconds + entrySizes.size() * levels().size() * seconds;
+        return warmUpSeconds + entrySizes.size() * levelCount() * seconds;
     }
 
-    List<String> toArguments() {
-        return List.of(
-                formatList(entrySizes),
-                formatList(rates),
-                formatList(windows),
-                formatList(loadPercents),
-                Double.toString(seconds),
-                Double.toString(warmUpSeconds),
-                idleStrategy,
-                Integer.toString(mtuLength));
+    private int levelCount() {
+        return rates.size() + windows.size() + loadPercents.size();
     }
 
-    static Workload parse(List<String> arguments) {
-        return new Workload(
-                parseList(arguments.get(0)),
-                parseList(arguments.get(1)),
-                parseList(arguments.get(2)),
-                parseList(arguments.get(3)),
-                Double.parseDouble(arguments.get(4)),
-                Double.parseDouble(arguments.get(5)),
-                arguments.get(6),
-                Integer.parseInt(arguments.get(7)));
+    /** Returns the task of the client process. */
+    Fork.Task<List<Trial>> task(Fork.Task<LogClient> connector, List<Long> memberPids) {
+        return () -> {
+            List<Long> pids = new ArrayList<>(memberPids);
+            pids.add(ProcessHandle.current().pid());
+            try (LogClient client = connector.call()) {
+                return run(client, () -> ProcStat.totalCpuSeconds(pids));
+            }
+        };
     }
 
-    private static String formatList(List<Integer> numbers) {
-        return numbers.stream().map(String::valueOf).collect(Collectors.joining(",", "[", "]"));
+    List<Trial> run(LogClient client, DoubleSupplier cpuSeconds) {
+        // Prepare every entry size up front: a new request type after the warm-up would cause deoptimization.
+        entrySizes.forEach(client::setEntryBytes);
+        Runner runner = new Runner(client, cpuSeconds);
+        for (double left = warmUpSeconds; left > 0; left -= WARM_UP_PASS_SECONDS) {
+            for (int size : entrySizes) {
+                runner.warmUp(size, Math.min(left, WARM_UP_PASS_SECONDS) / entrySizes.size());
+            }
+        }
+        List<Trial> trials = new ArrayList<>();
+        entrySizes.forEach(size -> trials.addAll(runner.runLevels(size, seconds)));
+        return trials;
     }
 
-    private static List<Integer> parseList(String text) {
-        String inner = text.substring(1, text.length() - 1);
-        return inner.isEmpty()
-                ? List.of()
-                : Arrays.stream(inner.split(",", -1)).map(Integer::valueOf).toList();
+    private final class Runner {
+        private final IdleStrategy idle = IdleMode.of(idleStrategy).newStrategy();
+        private final LogClient client;
+        private final DoubleSupplier cpuSeconds;
+        private final Load.Request append;
+        private long nextEntry;
+
+        Runner(LogClient client, DoubleSupplier cpuSeconds) {
+            this.client = client;
+            this.cpuSeconds = cpuSeconds;
+            this.append = _ -> client.append(nextEntry++);
+        }
+
+        /** A closed loop triggers compilation fastest. The other half of the time takes every path that trials take. */
+        void warmUp(int size, double duration) {
+            int window = windows.stream().reduce(WARM_UP_WINDOW, Math::max);
+            runTrial(size, "warm-up", Load.closed(window, append), duration / 2);
+            runLevels(size, duration / 2 / levelCount());
+        }
+
+        List<Trial> runLevels(int size, double duration) {
+            List<Trial> trials = new ArrayList<>();
+            for (int rate : rates) {
+                trials.add(runTrial(size, rate + "/s", Load.open(rate, append), duration));
+            }
+            double saturation = 0;
+            for (int window : windows) {
+                trials.add(runTrial(size, "window " + window, Load.closed(window, append), duration));
+                saturation = Math.max(saturation, trials.getLast().outcome().responsesPerSecond());
+            }
+            for (int percent : loadPercents) {
+                Load load = Load.open(Math.max(1, saturation * percent / 100), append);
+                trials.add(runTrial(size, percent + " % of saturation", load, duration));
+            }
+            return trials;
+        }
+
+        private Trial runTrial(int size, String level, Load load, double duration) {
+            client.setEntryBytes(size);
+            double cpuBefore = cpuSeconds.getAsDouble();
+            Outcome outcome = load.polling(() -> idle.idle(client.poll())).run(duration);
+            return new Trial(size, level, outcome, cpuSeconds.getAsDouble() - cpuBefore);
+        }
     }
 }

@@ -3,8 +3,7 @@
  * member processes, and an entry counts once its commit is acknowledged. The systems run alternately on the same
  * machine with the same durability and, where configurable, the same idle strategy.
  *
- * <p>Start with {@code ReplicationBenchmark}, which launches the processes. {@code ClientMain} is the client process,
- * and {@code LoadGenerator} generates the load for every system.
+ * <p>Start with {@code ReplicationBenchmark}, which launches the processes. The client process runs a {@code Workload}.
  */
 @NullMarked
 package io.grape.benchmarks.replication;

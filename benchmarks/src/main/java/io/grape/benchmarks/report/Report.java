@@ -1,28 +1,28 @@
 package io.grape.benchmarks.report;
 
-import io.grape.benchmarks.report.chart.LineChart;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
-import tools.jackson.core.JsonEncoding;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The results of one benchmark: a table of named rows, with metadata and charts. Not thread-safe. */
 public final class Report {
     private final String title;
-    private final List<Column> columns;
+    private final List<Column> columns = new ArrayList<>();
     private final Map<String, String> metadata = new LinkedHashMap<>();
-    private final List<Row> rows = new ArrayList<>();
+    private final Map<String, Row> rows = new LinkedHashMap<>();
     private final List<LineChart> charts = new ArrayList<>();
 
     /** The direction in which a column's values improve. */
@@ -57,7 +57,52 @@ public final class Report {
         }
     }
 
-    private record Row(String name, List<Double> values, List<List<Double>> rounds) {}
+    /** A row. Each value names its column, which is added to the report on first use. NaN denotes a missing value. */
+    public final class Row {
+        private final Map<Column, List<Double>> rounds = new HashMap<>();
+        private boolean hasRounds;
+
+        private Row() {}
+
+        /** Adds a value that is better when lower. */
+        public Row lower(String column, int decimals, double value) {
+            return add(Column.lowerIsBetter(column, decimals), value);
+        }
+
+        /** Adds a value that is better when higher. */
+        public Row higher(String column, int decimals, double value) {
+            return add(Column.higherIsBetter(column, decimals), value);
+        }
+
+        /** Adds an informational value. */
+        public Row info(String column, int decimals, double value) {
+            return add(new Column(column, decimals), value);
+        }
+
+        private Row add(Column column, double value) {
+            if (!columns.contains(column)) {
+                addColumn(column);
+            }
+            if (!Double.isNaN(value)) {
+                values(column).add(value);
+            }
+            return this;
+        }
+
+        private List<Double> values(Column column) {
+            return rounds.computeIfAbsent(column, _ -> new ArrayList<>());
+        }
+
+        private double value(Column column) {
+            return median(
+                    values(column).stream().mapToDouble(Double::doubleValue).toArray());
+        }
+    }
+
+    /** Creates an empty report, whose columns are defined by the values added to its rows. */
+    public Report(String title) {
+        this(title, List.of());
+    }
 
     /**
      * Creates an empty report.
@@ -67,10 +112,14 @@ public final class Report {
      */
     public Report(String title, List<Column> columns) {
         this.title = title;
-        this.columns = List.copyOf(columns);
-        if (columns.stream().map(Column::name).distinct().count() < columns.size()) {
-            throw new IllegalArgumentException("duplicate column name in " + columns);
+        columns.forEach(this::addColumn);
+    }
+
+    private void addColumn(Column column) {
+        if (columns.stream().anyMatch(other -> other.name().equals(column.name()))) {
+            throw new IllegalArgumentException("duplicate column name " + column.name());
         }
+        columns.add(column);
     }
 
     /** Records a condition that affects the results, such as a data size, policy or version. */
@@ -85,35 +134,35 @@ public final class Report {
         return this;
     }
 
-    /** Adds a row. NaN denotes a missing value. */
+    /** Returns the row with a name, adding it on first use. */
+    public Row row(String name) {
+        return rows.computeIfAbsent(name, _ -> new Row());
+    }
+
+    /**
+     * Returns a row that receives values in each of several rounds. The table shows each column's median and range. The
+     * JSON file keeps every round, so that comparisons can estimate noise.
+     */
+    public Row round(String name) {
+        row(name).hasRounds = true;
+        return row(name);
+    }
+
+    /** Adds a row with one value per column. NaN denotes a missing value. */
     public void addRow(String name, double... values) {
         if (values.length != columns.size()) {
             throw new IllegalArgumentException(
                     "row has " + values.length + " values for " + columns.size() + " columns");
         }
-        rows.add(new Row(name, DoubleStream.of(values).boxed().toList(), List.of()));
+        for (int i = 0; i < values.length; i++) {
+            row(name).add(columns.get(i), values[i]);
+        }
     }
 
-    /**
-     * Adds a row measured over several rounds. The table shows each column's median and range. The JSON file keeps
-     * every round, so that comparisons can estimate noise.
-     *
-     * @param rounds the values of each round; NaN denotes a missing value
-     */
+    /** Adds a row with one value per column and {@linkplain #round round}. */
     public void addRounds(String name, List<double[]> rounds) {
-        double[] medians = new double[columns.size()];
-        List<List<Double>> roundsByColumn = new ArrayList<>();
-        for (int i = 0; i < medians.length; i++) {
-            int column = i;
-            double[] values = rounds.stream()
-                    .mapToDouble(round -> round[column])
-                    .filter(value -> !Double.isNaN(value))
-                    .toArray();
-            medians[i] = median(values);
-            roundsByColumn.add(DoubleStream.of(values).boxed().toList());
-        }
-        addRow(name, medians);
-        rows.set(rows.size() - 1, new Row(name, rows.getLast().values(), roundsByColumn));
+        round(name);
+        rounds.forEach(values -> addRow(name, values));
     }
 
     /** Returns the median, averaging the middle two of an even number of values, or NaN if there are none. */
@@ -126,9 +175,10 @@ public final class Report {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** Adds a chart. */
-    public void addChart(LineChart chart) {
-        charts.add(chart);
+    /** Adds a chart and returns it. It is written only if it receives points. */
+    public LineChart chart(String heading, LineChart.Axis x, LineChart.Axis y) {
+        charts.add(new LineChart(heading, x, y));
+        return charts.getLast();
     }
 
     /**
@@ -140,9 +190,10 @@ public final class Report {
     public List<Path> writeCharts(Path directory, String name) throws IOException {
         List<Path> files = new ArrayList<>();
         for (int i = 0; i < charts.size(); i++) {
-            Path file = directory.resolve(name + "-" + i + ".svg");
-            charts.get(i).write(file);
-            files.add(file);
+            if (!charts.get(i).isEmpty()) {
+                files.add(Files.createDirectories(directory).resolve(name + "-" + i + ".svg"));
+                charts.get(i).writeSvg(files.getLast());
+            }
         }
         return files;
     }
@@ -161,20 +212,9 @@ public final class Report {
         }
         out.println(header);
         out.println(separator);
-        for (Row row : rows) {
-            StringBuilder line = new StringBuilder("| ").append(row.name()).append(" |");
-            for (int i = 0; i < columns.size(); i++) {
-                line.append(' ')
-                        .append(formatValue(row.values().get(i), columns.get(i)))
-                        .append(formatRange(
-                                row.rounds().isEmpty()
-                                        ? List.of()
-                                        : row.rounds().get(i),
-                                columns.get(i)))
-                        .append(" |");
-            }
-            out.println(line);
-        }
+        rows.forEach((name, row) -> out.println(columns.stream()
+                .map(column -> formatValue(row.value(column), column) + formatRange(row.values(column), column))
+                .collect(Collectors.joining(" | ", "| " + name + " | ", " |"))));
         out.println();
         out.flush();
     }
@@ -197,45 +237,27 @@ public final class Report {
      */
     public void writeJson(Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
-        try (JsonGenerator json = new JsonFactory()
-                .createGenerator(ObjectWriteContext.empty(), Files.newOutputStream(file), JsonEncoding.UTF8)) {
-            json.writeStartObject();
-            json.writeStringProperty("title", title);
-            json.writeObjectPropertyStart("facts");
-            metadata.forEach(json::writeStringProperty);
-            json.writeEndObject();
-            json.writeArrayPropertyStart("columns");
-            for (Column column : columns) {
-                json.writeStartObject();
-                json.writeStringProperty("name", column.name());
-                json.writeStringProperty("better", column.better().name().toLowerCase(Locale.ROOT));
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            json.writeArrayPropertyStart("rows");
-            rows.forEach(row -> write(row, json));
-            json.writeEndArray();
-            json.writeEndObject();
+        ObjectNode json =
+                JsonMapper.shared().createObjectNode().put("title", title).putPOJO("facts", metadata);
+        ArrayNode columnList = json.putArray("columns");
+        for (Column column : columns) {
+            columnList
+                    .addObject()
+                    .put("name", column.name())
+                    .put("better", column.better().name().toLowerCase(Locale.ROOT));
         }
+        ArrayNode rowList = json.putArray("rows");
+        rows.forEach((name, row) -> write(row, rowList.addObject().put("name", name)));
+        Files.write(file, JsonMapper.shared().writeValueAsBytes(json));
     }
 
-    private void write(Row row, JsonGenerator json) {
-        json.writeStartObject();
-        json.writeStringProperty("name", row.name());
-        for (int i = 0; i < columns.size(); i++) {
-            if (!Double.isNaN(row.values().get(i))) {
-                json.writeNumberProperty(columns.get(i).name(), row.values().get(i));
-            }
+    private void write(Row row, ObjectNode json) {
+        columns.stream()
+                .filter(column -> !row.values(column).isEmpty())
+                .forEach(column -> json.put(column.name(), row.value(column)));
+        if (row.hasRounds) {
+            ObjectNode rounds = json.putObject("rounds");
+            columns.forEach(column -> rounds.putPOJO(column.name(), row.values(column)));
         }
-        if (!row.rounds().isEmpty()) {
-            json.writeObjectPropertyStart("rounds");
-            for (int i = 0; i < columns.size(); i++) {
-                json.writeArrayPropertyStart(columns.get(i).name());
-                row.rounds().get(i).forEach(json::writeNumber);
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-        }
-        json.writeEndObject();
     }
 }

@@ -1,35 +1,35 @@
 package io.grape.benchmarks.scaleout;
 
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.ClusterBenchmark;
+import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.Outcome;
+import io.grape.benchmarks.harness.ProcStat;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.scaleout.ClientWorkload.PhaseResult;
 import io.grape.cli.demo.cluster.Await;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.Hit;
+import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Metric;
 import io.grape.shards.ShardTable;
-import io.grape.testbed.process.Directories;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.LongStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Scales a cluster from three nodes to five and back under search and write load, killing one node during each
@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * <p>This exercises replica moves, group creation and retirement, and shard migration. At the end, the benchmark
  * verifies that every acknowledged point is present.
  */
-public final class ScaleOutBenchmark {
+@Command(
+        name = "scale-out",
+        description = "Measures latency and transfer rates while scaling from three nodes to five and back.")
+public final class ScaleOutBenchmark extends ClusterBenchmark {
     private static final int INITIAL_NODES = 3;
     private static final int ADDED_NODES = 2;
     private static final int REPLICAS = 3;
@@ -46,257 +49,194 @@ public final class ScaleOutBenchmark {
     private static final int READ_BATCH_SIZE = 500;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    private static final List<Column> COLUMNS = List.of(
-            Column.higherIsBetter("searches/s", 0),
-            Column.lowerIsBetter("search p50 ms", 2),
-            Column.lowerIsBetter("search p99 ms", 2),
-            Column.lowerIsBetter("p99 / before", 2),
-            Column.lowerIsBetter("searches not answered", 0),
-            Column.higherIsBetter("writes/s", 0),
-            Column.lowerIsBetter("write p50 ms", 2),
-            Column.lowerIsBetter("write p99 ms", 2),
-            Column.lowerIsBetter("write p99 / before", 2),
-            Column.lowerIsBetter("writes not acknowledged", 0),
-            Column.lowerIsBetter("seconds", 1),
-            new Column("CPU steal %", 1));
-    private static final List<Column> TRANSFER_COLUMNS = List.of(
-            new Column("MiB", 1),
-            Column.higherIsBetter("MiB/s", 1),
-            Column.higherIsBetter("points/s", 0),
-            Column.lowerIsBetter("seconds", 1),
-            new Column("shards sealed", 0),
-            Column.lowerIsBetter("sealed p50 ms", 1),
-            Column.lowerIsBetter("sealed p99 ms", 1));
 
-    private final Settings settings;
-    private final BenchCluster cluster;
-    private final TransferMonitor transfers;
-    private final PrintWriter progress;
-    private final Report clientReport;
-    private final Report transferReport;
-    private @Nullable PhaseResult baseline;
+    @Option(names = "--points", description = "Number of points to preload.")
+    private int points = 60_000;
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param points number of preloaded points
-     * @param shards number of shards; two fifths of them migrate in each direction
-     * @param searchesPerSecond searches per second
-     * @param writesPerSecond single-point writes per second
-     * @param seconds duration of each steady-state phase
-     */
-    public record Settings(int points, int shards, int searchesPerSecond, int writesPerSecond, double seconds) {}
+    @Option(names = "--searches", description = "Searches per second.")
+    private int searchesPerSecond = 100;
 
-    private ScaleOutBenchmark(Settings settings, BenchCluster cluster, PrintWriter progress, Path workDir)
-            throws IOException {
-        this.settings = settings;
-        this.cluster = cluster;
-        this.transfers = new TransferMonitor(cluster);
-        this.progress = progress;
-        this.clientReport = new Report("Scaling from 3 nodes to 5 and back: client throughput and latency", COLUMNS)
-                .metadata(MachineInfo.describe(workDir))
+    @Option(names = "--writes", description = "Writes per second.")
+    private int writesPerSecond = 100;
+
+    @Option(names = "--seconds", description = "Duration of each steady-state phase.")
+    private double seconds = 20;
+
+    @Option(names = "--shards", description = "Number of shards; two fifths migrate in each direction.")
+    private int shards = 1024;
+
+    private final Report clientReport = new Report("Scaling from 3 nodes to 5 and back: client throughput and latency");
+    private final Report transferReport = new Report("Scaling from 3 nodes to 5 and back: data transferred");
+    private final Set<Long> acknowledgedIds = ConcurrentHashMap.newKeySet();
+    private BenchCluster cluster;
+    private GrapeClient adminClient;
+    private TransferMonitor transfers;
+    private Load searches;
+    private Load writes;
+    private Phase baseline;
+
+    /** The client's results during one phase. */
+    private record Phase(Outcome searches, Outcome writes) {
+        Phase plus(Phase next) {
+            return new Phase(searches.plus(next.searches), writes.plus(next.writes));
+        }
+    }
+
+    /** An administrative operation that runs concurrently with the client's workload. */
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of("--points", 500, "--shards", 16, "--searches", 10, "--writes", 10, "--seconds", 0.5);
+    }
+
+    @Override
+    protected void measure(Path home) throws IOException {
+        // The benchmark starts each rebalance itself, to time it.
+        try (BenchCluster started = BenchCluster.ofNodes(INITIAL_NODES)
+                .set("replicas", REPLICAS)
+                .set("shards", shards)
+                .yaml("rebalance: {automatic: false}")
+                .start(home)) {
+            cluster = started;
+            BenchCollection collection = cluster.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            collection.load(points, collection::randomVector);
+            cluster.awaitIndexed();
+            adminClient = cluster.connect(config -> config);
+            transfers = new TransferMonitor(cluster);
+            searches = collection.searches(searchesPerSecond);
+            writes = Load.open(writesPerSecond, number -> {
+                long id = points + number;
+                return collection.write(id, id).thenRun(() -> acknowledgedIds.add(id));
+            });
+            runPhases();
+            verifyNoDataLoss(collection.api());
+        }
+        clientReport
                 .metadata("nodes", "processes on this machine, sync policy force, " + REPLICAS + " replicas per group")
-                .metadata("shards", Integer.toString(settings.shards()))
-                .metadata(
-                        "points",
-                        settings.points() + " preloaded random vectors, " + DIMENSION + " dimensions, Euclidean")
+                .metadata("shards", Integer.toString(shards))
+                .metadata("points", points + " preloaded random vectors, " + DIMENSION + " dimensions, Euclidean")
                 .metadata(
                         "users",
                         "open loop, latency from the scheduled time; linearizable searches, k 10; single-point writes");
-        this.transferReport = new Report("Scaling from 3 nodes to 5 and back: data transferred", TRANSFER_COLUMNS)
-                .metadata(MachineInfo.describe(workDir));
+        publish(clientReport, "scale-out");
+        publish(transferReport, "scale-out-moved");
     }
 
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory working directory on the disk under test; deleted afterwards
-     * @return the client latency report followed by the data transfer report
-     * @throws IOException if a process fails
-     */
-    public static List<Report> run(Path directory, Settings settings, PrintWriter progress) throws IOException {
-        Path workDir = Directories.recreate(directory.toAbsolutePath());
-        Config spec = Config.THREE_NODES
-                .withReplicas(REPLICAS)
-                .withShards(settings.shards())
-                // The benchmark starts each run itself, to time it.
-                .withYaml("rebalance: {automatic: false}\n");
-        try (BenchCluster cluster = BenchCluster.start(workDir.resolve("nodes"), spec)) {
-            ScaleOutBenchmark benchmark = new ScaleOutBenchmark(settings, cluster, progress, workDir);
-            benchmark.measure();
-            return List.of(benchmark.clientReport, benchmark.transferReport);
-        } finally {
-            Directories.deleteRecursively(workDir);
+    private void runPhases() throws IOException {
+        transfers.poll();
+        during(() -> BenchCluster.pause(seconds / 2)); // warm-up
+        baseline = during(() -> BenchCluster.pause(seconds));
+        addClientRow("before", baseline);
+        Phase growth = step("nodes 4 and 5 join", this::addNodes)
+                .plus(step("node 2 killed during replica moves", this::restartNode2))
+                .plus(step("shard rebalance", this::rebalance));
+        addClientRow("3 to 5 nodes, total", growth);
+        addClientRow("5 nodes", during(() -> BenchCluster.pause(seconds)));
+        Phase reduction = step("nodes 4 and 5 are drained", this::drain)
+                .plus(step("node 1 killed during drain", this::restartNode1))
+                .plus(step("nodes 4 and 5 leave", this::removeNodes))
+                .plus(step("shards migrate off retired groups", this::awaitGroupRetirement));
+        addClientRow("5 to 3 nodes, total", reduction);
+        addClientRow("after", during(() -> BenchCluster.pause(seconds)));
+    }
+
+    private Phase during(Action action) throws IOException {
+        try (var searching = searches.start();
+                var writing = writes.start()) {
+            action.run();
+            return new Phase(searching.finish(), writing.finish());
         }
     }
 
-    private void printProgress(String line) {
-        progress.println(line);
-        progress.flush();
+    private Phase step(String name, Action action) throws IOException {
+        progress("Phase: %s", name);
+        Phase phase = during(() -> {
+            long startNs = System.nanoTime();
+            action.run();
+            // Scraping a cold JVM can take seconds. Do it while the workload runs, so that no time goes unmeasured.
+            addTransferRow(name, (System.nanoTime() - startNs) / 1e9);
+        });
+        addClientRow(name, phase);
+        return phase;
     }
 
-    private void measure() throws IOException {
-        try (GrapeClient client = cluster.connect(Duration.ofMinutes(1));
-                GrapeClient adminClient = cluster.connect(Duration.ofMinutes(1))) {
-            CollectionInfo collection = cluster.createCollection(client, "points", DIMENSION, Metric.EUCLIDEAN);
-            ClientWorkload workload = new ClientWorkload(
-                    client, collection, settings.points(), settings.searchesPerSecond(), settings.writesPerSecond());
-            BenchCluster.load(client, collection, settings.points(), workload::vector);
-            cluster.awaitIndexed(TIMEOUT); // indexing would slow down the baseline phase
-            var _ = transfers.poll();
-            printProgress("Points loaded; starting the baseline phase");
-            runPhase(workload, settings.seconds() / 2); // warm-up
-            addClientRow("before", runPhase(workload, settings.seconds()));
-            resize(
-                    "3 to 5 nodes",
-                    workload,
-                    adminClient,
-                    List.of(
-                            new Step("nodes 4 and 5 join", this::addNodes),
-                            new Step("node 2 killed during replica moves", this::restartNode2),
-                            new Step("shard rebalance", this::rebalance)));
-            addClientRow("5 nodes", runPhase(workload, settings.seconds()));
-            resize(
-                    "5 to 3 nodes",
-                    workload,
-                    adminClient,
-                    List.of(
-                            new Step("nodes 4 and 5 are drained", this::drain),
-                            new Step("node 1 killed during drain", this::restartNode1),
-                            new Step("nodes 4 and 5 leave", this::removeNodes),
-                            new Step("shards migrate off retired groups", this::awaitGroupRetirement)));
-            addClientRow("after", runPhase(workload, settings.seconds()));
-            verifyNoDataLoss(client, collection, workload);
-        }
+    private void addTransferRow(String name, double elapsedSeconds) {
+        TransferMonitor.TransferStats stats = transfers.poll();
+        transferReport
+                .row(name)
+                .info("MiB", 1, stats.bytes() / ProcStat.MIB)
+                .higher("MiB/s", 1, stats.bytes() / ProcStat.MIB / elapsedSeconds)
+                .higher("points/s", 0, stats.bytes() / (Float.BYTES * DIMENSION) / elapsedSeconds)
+                .lower("seconds", 1, elapsedSeconds)
+                .info("shards sealed", 0, (double) stats.sealedNs().getTotalCount())
+                .lower("sealed p50 ms", 1, stats.sealedMillis(50))
+                .lower("sealed p99 ms", 1, stats.sealedMillis(99));
     }
 
-    private static PhaseResult runPhase(ClientWorkload workload, double seconds) {
-        long endNs = System.nanoTime() + (long) (seconds * 1e9);
-        return workload.runUntil(() -> System.nanoTime() - endNs >= 0);
-    }
-
-    /** An admin operation that runs concurrently with the client workload. */
-    private interface Action {
-        void run(GrapeClient adminClient) throws IOException;
-    }
-
-    /** One step of a resize, reported as its own row. */
-    private record Step(String name, Action action) {}
-
-    private void resize(String name, ClientWorkload workload, GrapeClient adminClient, List<Step> steps)
-            throws IOException {
-        PhaseResult total = PhaseResult.EMPTY;
-        for (Step step : steps) {
-            PhaseResult phaseResult = runStep(step, workload, adminClient);
-            addClientRow(step.name(), phaseResult);
-            total = total.plus(phaseResult);
-        }
-        addClientRow(name + ", total", total);
-    }
-
-    private PhaseResult runStep(Step step, ClientWorkload workload, GrapeClient adminClient) throws IOException {
-        printProgress("Phase: " + step.name());
-        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        long startNs = System.nanoTime();
-                        step.action().run(adminClient);
-                        double seconds = (System.nanoTime() - startNs) / 1e9;
-                        // Scraping a cold JVM can take seconds. Do it while the workload runs, so that no time goes
-                        // unmeasured.
-                        addTransferRow(step.name(), transfers.poll(), seconds);
-                    } catch (IOException | RuntimeException cause) {
-                        failure.set(cause);
-                    }
-                },
-                "operator");
-        thread.start();
-        PhaseResult phaseResult = workload.runUntil(() -> !thread.isAlive());
-        Throwable cause = failure.get();
-        if (cause != null) {
-            throw new IOException("admin operation failed in step: " + step.name(), cause);
-        }
-        return phaseResult;
-    }
-
-    private void addTransferRow(String name, TransferMonitor.TransferStats stats, double seconds) {
-        transferReport.addRow(
-                name,
-                stats.bytes() / (1 << 20),
-                stats.bytes() / (1 << 20) / seconds,
-                stats.bytes() / (Float.BYTES * DIMENSION) / seconds,
-                seconds,
-                (double) stats.sealedNs().getTotalCount(),
-                stats.sealedMillis(50),
-                stats.sealedMillis(99));
-    }
-
-    private void addNodes(GrapeClient adminClient) throws IOException {
+    private void addNodes() throws IOException {
         for (int joined = 0; joined < ADDED_NODES; joined++) {
             int node = cluster.processes().addJoiningNode();
             adminClient.admin().addNode(node, cluster.processes().endpoint(node));
             cluster.processes().start(node);
         }
         await(
-                adminClient,
                 "node 4 to receive its first replica",
                 placement -> !placement.groupsOf(INITIAL_NODES + 1).isEmpty());
     }
 
-    private void restartNode2(GrapeClient adminClient) throws IOException {
+    private void restartNode2() throws IOException {
         killAndRestart(2);
         await(
-                adminClient,
                 "the placement of five groups to converge",
                 placement -> countServingGroups(placement) == INITIAL_NODES + ADDED_NODES && placement.isSettled());
     }
 
-    private void rebalance(GrapeClient adminClient) {
+    private void rebalance() {
         adminClient.shards().run();
-        Await.until("the shard rebalance to finish", TIMEOUT, () -> isRebalanceDone(adminClient));
+        Await.until("the shard rebalance to finish", TIMEOUT, () -> isRebalanceDone());
     }
 
-    private void drain(GrapeClient adminClient) {
+    private void drain() {
         int last = INITIAL_NODES + ADDED_NODES;
         for (int node = last; node > INITIAL_NODES; node--) {
             adminClient.admin().drain(node);
         }
         await(
-                adminClient,
                 "the first replica to move off node 5",
                 placement -> placement.groupsOf(last).size() < REPLICAS);
     }
 
-    private void restartNode1(GrapeClient adminClient) throws IOException {
+    private void restartNode1() throws IOException {
         int last = INITIAL_NODES + ADDED_NODES;
         killAndRestart(1);
         await(
-                adminClient,
                 "nodes 4 and 5 to be drained",
                 placement -> placement.groupsOf(last).isEmpty()
                         && placement.groupsOf(last - 1).isEmpty()
                         && placement.isSettled());
     }
 
-    private void removeNodes(GrapeClient adminClient) {
+    private void removeNodes() {
         for (int node = INITIAL_NODES + ADDED_NODES; node > INITIAL_NODES; node--) {
             int nodeId = node;
             adminClient.admin().removeNode(nodeId);
-            await(adminClient, "node " + nodeId + " to be removed", placement -> !placement.hasNode(nodeId));
+            await("node " + nodeId + " to be removed", placement -> !placement.hasNode(nodeId));
             cluster.processes().stop(nodeId, Duration.ofSeconds(30));
         }
     }
 
     /** Waits until the groups created for the added nodes own no shards. */
-    private void awaitGroupRetirement(GrapeClient adminClient) {
+    private void awaitGroupRetirement() {
         Await.until(
                 "all shards to migrate back to three groups",
                 TIMEOUT,
-                () -> isRebalanceDone(adminClient) && countOwningGroups(adminClient) == INITIAL_NODES);
+                () -> isRebalanceDone() && countOwningGroups() == INITIAL_NODES);
     }
 
-    private static long countOwningGroups(GrapeClient adminClient) {
+    private long countOwningGroups() {
         ShardTable table = adminClient.shards().table();
         return IntStream.range(0, table.shardCount())
                 .map(table::groupOf)
@@ -305,7 +245,7 @@ public final class ScaleOutBenchmark {
     }
 
     private void killAndRestart(int node) throws IOException {
-        printProgress("Killing node " + node);
+        progress("Killing node %d", node);
         cluster.processes().kill(node);
         cluster.processes().start(node);
     }
@@ -316,7 +256,7 @@ public final class ScaleOutBenchmark {
                 .count();
     }
 
-    private static boolean isRebalanceDone(GrapeClient adminClient) {
+    private boolean isRebalanceDone() {
         // Poll slowly, because each status request adds load on the metadata group leader.
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         try {
@@ -326,7 +266,7 @@ public final class ScaleOutBenchmark {
         }
     }
 
-    private static void await(GrapeClient adminClient, String description, Predicate<ReplicaPlacement> condition) {
+    private void await(String description, Predicate<ReplicaPlacement> condition) {
         Await.until(description, TIMEOUT, () -> {
             try {
                 return condition.test(adminClient.admin().placement());
@@ -336,62 +276,44 @@ public final class ScaleOutBenchmark {
         });
     }
 
-    private void addClientRow(String name, PhaseResult phaseResult) {
-        Outcome searches = phaseResult.searches();
-        Outcome writes = phaseResult.writes();
-        if (baseline == null) {
-            baseline = phaseResult;
-        }
-        printProgress(String.format(
-                Locale.ROOT,
-                "%s: %.1f s, searches p50 %.0f p99 %.0f ms, writes p50 %.0f p99 %.0f ms",
-                name,
-                searches.seconds(),
-                searches.percentileMs(50),
-                searches.percentileMs(99),
-                writes.percentileMs(50),
-                writes.percentileMs(99)));
-        clientReport.addRow(
-                name,
-                searches.responsesPerSecond(),
-                searches.percentileMs(50),
-                searches.percentileMs(99),
-                searches.percentileMs(99) / baseline.searches().percentileMs(99),
-                (double) searches.failed(),
-                writes.responsesPerSecond(),
-                writes.percentileMs(50),
-                writes.percentileMs(99),
-                writes.percentileMs(99) / baseline.writes().percentileMs(99),
-                (double) writes.failed(),
-                searches.seconds(),
-                searches.stealPercent());
-        for (Outcome result : List.of(searches, writes)) {
-            if (!result.failure().isEmpty()) {
-                clientReport.metadata("first failure, " + name, result.failure());
-            }
+    private void addClientRow(String name, Phase phase) {
+        Outcome searched = phase.searches();
+        Outcome written = phase.writes();
+        double searchSlowdown = searched.percentileMs(99) / baseline.searches().percentileMs(99);
+        double writeSlowdown = written.percentileMs(99) / baseline.writes().percentileMs(99);
+        clientReport
+                .row(name)
+                .higher("searches/s", 0, searched.responsesPerSecond())
+                .lower("search p50 ms", 2, searched.percentileMs(50))
+                .lower("search p99 ms", 2, searched.percentileMs(99))
+                .lower("p99 / before", 2, searchSlowdown)
+                .lower("searches not answered", 0, (double) searched.failed())
+                .higher("writes/s", 0, written.responsesPerSecond())
+                .lower("write p50 ms", 2, written.percentileMs(50))
+                .lower("write p99 ms", 2, written.percentileMs(99))
+                .lower("write p99 / before", 2, writeSlowdown)
+                .lower("writes not acknowledged", 0, (double) written.failed())
+                .lower("seconds", 1, searched.seconds())
+                .info("CPU steal %", 1, searched.stealPercent());
+        String failure = searched.plus(written).failure();
+        if (!failure.isEmpty()) {
+            clientReport.metadata("first failure, " + name, failure);
         }
     }
 
-    private void verifyNoDataLoss(GrapeClient client, CollectionInfo collection, ClientWorkload workload) {
-        long[] ids = workload.acknowledgedIds();
-        long missing = 0;
-        for (int from = 0; from < ids.length; from += READ_BATCH_SIZE) {
-            long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + READ_BATCH_SIZE));
-            GetResult response = client.get(collection, batch, true, Consistency.LINEARIZABLE);
-            for (int i = 0; i < batch.length; i++) {
-                missing += response.points().get(i).isPresent() ? 0 : 1;
-            }
+    private void verifyNoDataLoss(CollectionClient collection) {
+        Set<Long> missing = new HashSet<>(acknowledgedIds);
+        LongStream.range(0, points).forEach(missing::add);
+        int acknowledged = missing.size();
+        long stored = 0;
+        for (Hit hit : collection.scrollAll(ScrollRequest.all().limit(READ_BATCH_SIZE))) {
+            missing.remove(hit.id().number());
+            stored++;
         }
-        long points = client.on(collection).count(Consistency.LINEARIZABLE).points();
-        clientReport.metadata("acknowledged writes lost", missing + " of " + ids.length);
-        clientReport.metadata(
-                "final point count",
-                points + "; " + (settings.points() + ids.length)
-                        + " acknowledged (unacknowledged writes may also be present)");
-        if (missing > 0 || points < settings.points() + ids.length) {
-            throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT,
-                    missing + " acknowledged writes were lost; the collection has " + points + " points");
+        clientReport.metadata("acknowledged writes lost", missing.size() + " of " + acknowledged);
+        clientReport.metadata("final point count", stored + ", which may include unacknowledged writes");
+        if (!missing.isEmpty()) {
+            throw new GrapeException(ErrorCode.DATA_CORRUPT, missing.size() + " acknowledged writes were lost");
         }
     }
 }

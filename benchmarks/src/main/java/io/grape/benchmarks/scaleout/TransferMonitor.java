@@ -1,16 +1,14 @@
 package io.grape.benchmarks.scaleout;
 
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.Scrape;
-import java.io.IOException;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.Scrape;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Tracks the data transferred between nodes from one poll to the next, handling counter resets caused by restarts.
@@ -48,7 +46,7 @@ final class TransferMonitor {
     TransferStats poll() {
         double bytes = 0;
         Map<Integer, Long> longestNs = new HashMap<>();
-        for (int node = 1; node <= cluster.size(); node++) {
+        for (int node = 1; node <= cluster.processes().size(); node++) {
             NodeSample sample = cluster.processes().isRunning(node) ? scrapeNode(node) : null;
             if (sample != null) {
                 bytes += counterDelta(node, sample.metrics(), "grape_snapshot_received_bytes_total")
@@ -64,9 +62,8 @@ final class TransferMonitor {
     /** Returns null if the node does not respond, for example during startup. The next poll picks up its counters. */
     private @Nullable NodeSample scrapeNode(int node) {
         try {
-            return new NodeSample(
-                    cluster.scrape(node), Scrape.fetchPage(cluster.processes().endpoint(node), "/migrations"));
-        } catch (IOException ex) {
+            return new NodeSample(cluster.scrape(node), cluster.fetch(node, "/migrations"));
+        } catch (UncheckedIOException ex) {
             return null;
         }
     }
@@ -76,18 +73,11 @@ final class TransferMonitor {
      * seal.
      */
     private void addNewSeals(int node, String migrations, Map<Integer, Long> longestNs) {
-        try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), migrations)) {
-            int shard = 0;
-            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-                String name = token.isNumeric() ? json.currentName() : "";
-                if (name.equals("shard")) {
-                    shard = json.getIntValue();
-                } else if (name.equals("sealedNs") && json.getLongValue() > 0) {
-                    Long durationNs = json.getLongValue();
-                    if (!durationNs.equals(lastSealedNs.put(new Seal(node, shard), durationNs))) {
-                        longestNs.merge(shard, durationNs, Math::max);
-                    }
-                }
+        for (JsonNode migration : JsonMapper.shared().readTree(migrations).findParents("sealedNs")) {
+            int shard = migration.required("shard").intValue();
+            Long durationNs = migration.required("sealedNs").longValue();
+            if (durationNs > 0 && !durationNs.equals(lastSealedNs.put(new Seal(node, shard), durationNs))) {
+                longestNs.merge(shard, durationNs, Math::max);
             }
         }
     }

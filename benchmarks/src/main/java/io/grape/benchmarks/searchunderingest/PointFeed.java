@@ -1,11 +1,11 @@
 package io.grape.benchmarks.searchunderingest;
 
-import io.grape.benchmarks.cluster.BackgroundTask;
 import io.grape.benchmarks.vectors.data.FloatRows;
 import io.grape.vectors.collection.VectorCollection;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Adds the rows of a dataset to a collection in order, using the row number as the point id. Not thread-safe. */
@@ -43,10 +43,10 @@ final class PointFeed {
     }
 
     /** Adds points at a fixed rate until stopped or until the total reaches {@code count}. */
-    void addAtRate(int perSecond, int count, BackgroundTask.StopSignal stopSignal) {
+    void addAtRate(int perSecond, int count, BooleanSupplier stopSignal) {
         long startNs = System.nanoTime();
         int first = addedCount;
-        while (!stopSignal.isStopped() && addedCount < count) {
+        while (!stopSignal.getAsBoolean() && addedCount < count) {
             long due = first + (System.nanoTime() - startNs) * perSecond / TimeUnit.SECONDS.toNanos(1);
             addUpTo((int) Math.min(due, count));
             LockSupport.parkNanos(PAUSE_NS);

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.searchunderingest;
 
-import io.grape.benchmarks.cluster.BackgroundTask;
+import io.grape.benchmarks.harness.BackgroundTask;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -139,7 +140,7 @@ public final class SearchUnderIngestBenchmark {
 
     private Round measure(int preloadedRows, int round) throws IOException {
         try (Searcher searcher = collection.newSearcher();
-                BackgroundTask indexer = BackgroundTask.run("indexer", this::runIndexer)) {
+                BackgroundTask<?> indexer = BackgroundTask.run("indexer", this::runIndexer)) {
             feed.addUpTo(preloadedRows);
             awaitIndexed(indexer);
             OpenLoopSearcher schedule = new OpenLoopSearcher(
@@ -172,7 +173,7 @@ public final class SearchUnderIngestBenchmark {
     private OpenLoopSearcher.Latencies searchDuringIngest(OpenLoopSearcher schedule, double seconds) {
         // Cap the row count even if the searches overrun, because the next phase needs the remaining rows.
         int count = Math.min(set.rows(), feed.addedCount() + (int) (settings.pointsPerSecond() * seconds));
-        try (BackgroundTask writer = BackgroundTask.run(
+        try (BackgroundTask<?> writer = BackgroundTask.run(
                 "ingest", stopSignal -> feed.addAtRate(settings.pointsPerSecond(), count, stopSignal))) {
             OpenLoopSearcher.Latencies result = schedule.run(settings.searchesPerSecond(), seconds);
             writer.throwIfFailed();
@@ -205,7 +206,7 @@ public final class SearchUnderIngestBenchmark {
         }
     }
 
-    private void awaitIndexed(BackgroundTask indexer) {
+    private void awaitIndexed(BackgroundTask<?> indexer) {
         while (collection.backlogRows() > 0 || collection.stats().graphNodes() == 0) {
             indexer.throwIfFailed();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
@@ -214,13 +215,13 @@ public final class SearchUnderIngestBenchmark {
         out.flush();
     }
 
-    private void runIndexer(BackgroundTask.StopSignal stopSignal) {
+    private void runIndexer(BooleanSupplier stopSignal) {
         IndexBuilder builder = new IndexBuilder();
         builder.add(collection);
         // Use the same backoff as a node. With shorter sleeps, a virtual CPU stays busy on its host.
         IdleStrategy idle =
                 new BackoffIdleStrategy(0, 0, TimeUnit.MILLISECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(50));
-        while (!stopSignal.isStopped()) {
+        while (!stopSignal.getAsBoolean()) {
             idle.idle(builder.doWork());
         }
     }

@@ -2,40 +2,40 @@ package io.grape.benchmarks.snapshotinstall;
 
 import io.grape.backup.BackupRepository;
 import io.grape.backup.BackupWriter;
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.benchmarks.cluster.OpenLoop;
-import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BackgroundTask;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.ClusterBenchmark;
+import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.Outcome;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
-import io.grape.client.PointBatch;
-import io.grape.client.WriteResult;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.RandomPayload;
-import io.grape.testbed.process.Directories;
+import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Measures write latency before, during and after a snapshot is sent to a follower. The follower is kept offline
@@ -47,7 +47,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Two further phases measure operations on the same amount of data: backing up the leader and dropping the
  * collection. Checkpoints run throughout, so every phase includes their cost.
  */
-public final class SnapshotInstallBenchmark {
+@Command(
+        name = "snapshot-install",
+        description = "Measures write latency and transfer rate while a follower installs a snapshot.")
+public final class SnapshotInstallBenchmark extends ClusterBenchmark {
     private static final int NODES = 3;
 
     /** Id of the only data group. */
@@ -69,257 +72,159 @@ public final class SnapshotInstallBenchmark {
             Pattern.compile("(\\S+) INFO +SnapshotReceiver Receiving snapshot: index=(\\d+) .*bytes=(\\d+)");
     private static final Pattern INSTALLED =
             Pattern.compile("(\\S+) INFO +SnapshotReceiver Snapshot installed: index=(\\d+) .*");
-    private static final List<Column> COLUMNS = List.of(
-            Column.higherIsBetter("writes/s", 0),
-            Column.lowerIsBetter("p50 ms", 2),
-            Column.lowerIsBetter("p99 ms", 2),
-            Column.lowerIsBetter("p99.9 ms", 2),
-            Column.lowerIsBetter("max ms", 1),
-            Column.lowerIsBetter("not acknowledged", 0),
-            new Column("checkpoints", 0),
-            new Column("seconds", 1));
 
-    private final BenchCluster bench;
-    private final LocalCluster cluster;
-    private final GrapeClient client;
-    private final Settings settings;
+    @Option(names = "--size-mib", description = "Amount of data that the follower misses.")
+    private int sizeMib = 128;
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param sizeMib amount of data written while the follower is offline
-     * @param payloadBytes payload size of each of those points
-     * @param restart whether to restart the follower instead of pausing it
-     * @param writesPerSecond rate of the measured writes
-     * @param seconds duration of the phases before and after the transfer
-     * @param sendMibPerSecond the leader's rate limit for sending snapshots
-     */
-    public record Settings(
-            int sizeMib, int payloadBytes, boolean restart, int writesPerSecond, double seconds, int sendMibPerSecond) {
-        int batchPoints() {
-            return Math.max(1, BATCH_BYTES / (BYTES_PER_POINT + payloadBytes));
-        }
+    @Option(names = "--payload-bytes", description = "Payload size of each 100-dimensional point.")
+    private int payloadBytes;
 
-        int batches() {
-            long batchBytes = (long) batchPoints() * (BYTES_PER_POINT + payloadBytes);
-            return Math.max(100, (int) (((long) sizeMib << 20) / batchBytes));
-        }
+    @Option(names = "--restart", description = "Restart the follower instead of pausing it.")
+    private boolean restart;
 
-        /** Returns a checkpoint interval short enough for each phase to include several checkpoints. */
-        int checkpointEntries() {
-            return (int) Math.max(200, Math.min(batches() / 2.0, writesPerSecond * seconds / 3.0));
-        }
+    @Option(names = "--rate", description = "Writes per second.")
+    private int writesPerSecond = 500;
+
+    @Option(names = "--seconds", description = "Duration of the measurements before and after the transfer.")
+    private double seconds = 20;
+
+    @Option(names = "--send-mib-per-s", description = "Rate limit for sending snapshots.")
+    private int sendMibPerSecond = 64;
+
+    private final Report report = new Report("Snapshot install under traffic");
+    private BenchCluster cluster;
+    private int leader;
+
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of("--size-mib", 4, "--rate", 50, "--seconds", 0.5);
     }
 
-    private SnapshotInstallBenchmark(BenchCluster bench, GrapeClient client, Settings settings) {
-        this.bench = bench;
-        this.cluster = bench.processes();
-        this.client = client;
-        this.settings = settings;
+    private int batchPoints() {
+        return Math.max(1, BATCH_BYTES / (BYTES_PER_POINT + payloadBytes));
     }
 
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory working directory on the disk under test; files created in it are deleted afterwards
-     * @throws IOException if a process or the disk fails
-     */
-    public static Report run(Path directory, Settings settings) throws IOException {
-        Path workDir = directory.toAbsolutePath().resolve("install");
+    private int batches() {
+        long batchBytes = (long) batchPoints() * (BYTES_PER_POINT + payloadBytes);
+        return Math.max(100, (int) (((long) sizeMib << 20) / batchBytes));
+    }
+
+    /** Returns a checkpoint interval short enough for each phase to include several checkpoints. */
+    private int checkpointEntries() {
+        return (int) Math.max(200, Math.min(batches() / 2.0, writesPerSecond * seconds / 3.0));
+    }
+
+    @Override
+    protected void measure(Path home) throws IOException {
         // With one data group, all the data that the follower misses arrives in a single snapshot.
-        Config spec = Config.THREE_NODES
-                .withGroups(1)
-                .withYaml("checkpoint:\n  entries: " + settings.checkpointEntries()
-                        + "\n  trailing-entries: 50\n  send-mib-per-s: " + settings.sendMibPerSecond() + "\n");
-        try (BenchCluster cluster = BenchCluster.start(workDir, spec);
-                GrapeClient client = cluster.connect(TIMEOUT)) {
-            return new SnapshotInstallBenchmark(cluster, client, settings).measure(workDir);
-        } finally {
-            Directories.deleteRecursively(workDir);
+        try (BenchCluster started = BenchCluster.ofNodes(NODES)
+                .set("groups", 1)
+                .yaml("checkpoint: {entries: " + checkpointEntries() + ", trailing-entries: 50, send-mib-per-s: "
+                        + sendMibPerSecond + "}")
+                .start(home)) {
+            cluster = started;
+            BenchCollection points = cluster.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            Load writes = points.overwrites(writesPerSecond, WORKLOAD_ID_COUNT);
+            measureInstall(points, writes);
+            measurePhase("while a backup is taken", writes, () -> backUp(home.resolve("backup")));
+
+            // The files of the dropped collection are deleted after the next checkpoint, within the phase.
+            BenchCollection others = cluster.createCollection("others", DIMENSION, Metric.EUCLIDEAN);
+            others.write(0, 0).join();
+            measurePhase("while the points are dropped", others.overwrites(writesPerSecond, WORKLOAD_ID_COUNT), () -> {
+                cluster.client().dropCollection("points");
+                BenchCluster.pause(seconds);
+            });
         }
+        report.metadata("nodes", NODES + " processes on this machine, sync policy force")
+                .metadata("writes", writesPerSecond + "/s, open loop, one point each")
+                .metadata("points", DIMENSION + " dimensions and " + payloadBytes + " bytes of payload, indexed")
+                .metadata("checkpoints", "every " + checkpointEntries() + " entries");
+        publish(report, "snapshot-install");
     }
 
-    private Report measure(Path workDir) throws IOException {
-        CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
-        write(collection, 0, 20);
-
-        OpenLoop writes = writeLoad(collection);
-        bench.processes().awaitGateways(BenchCluster.TIMEOUT);
+    private void measureInstall(BenchCollection points, Load writes) throws IOException {
+        fill(points, 20);
         // A follower paused during its warm-up would resume the warm-up during the snapshot transfer.
-        bench.awaitWarmUp();
-        writes.runUntil(after(settings.seconds() / 2));
-
-        int leader = status(1).leaderNodeId();
+        cluster.awaitQuiet();
+        writes.run(seconds / 2);
+        leader = status(1).leaderNodeId();
         int follower = leader % NODES + 1;
-        suspendFollower(follower);
-        long suspendIndex = status(leader).lastIndex();
-        write(collection, 1, settings.batches());
-        long compactedIndex = suspendIndex + 2L * settings.checkpointEntries();
-        Await.until("a checkpoint beyond the follower's last index", TIMEOUT, () -> {
-            write(collection, 0, 1);
-            return newestCheckpoint(leader) > Math.min(compactedIndex, suspendIndex + settings.batches() / 2);
+        setOnline(follower, false);
+        long checkpointIndex = status(leader).lastIndex() + Math.min(2L * checkpointEntries(), batches() / 2);
+        fill(points, batches());
+        Duration timeout = TIMEOUT.plusSeconds(sizeMib);
+        Await.until("a checkpoint beyond the follower's last index", timeout, () -> {
+            fill(points, 1);
+            return newestCheckpoint(leader) > checkpointIndex;
         });
-        awaitIndexed(leader);
-        writes.runUntil(after(4)); // allow time for log compaction
+        Await.until(
+                "indexing", timeout, () -> cluster.scrape(leader).sum("grape_unindexed_points") < MAX_UNINDEXED_POINTS);
+        writes.run(4); // allow time for log compaction
 
         // Measure the baseline only now, because the tail latency of cold JVMs would mask the effect of the snapshot.
-        Report report = new Report("Snapshot install under traffic", COLUMNS);
-        Outcome before = measurePhase(report, "before", leader, () -> writes.runUntil(after(settings.seconds())));
-        resumeFollower(follower);
-        Outcome during = measurePhase(
-                report,
-                settings.restart() ? "during follower restart and install" : "during snapshot install",
-                leader,
-                () -> writes.runUntil(installed(follower)));
-        Outcome later = measurePhase(report, "after", leader, () -> writes.runUntil(after(settings.seconds())));
-
+        double before = measurePhase("before", writes, () -> BenchCluster.pause(seconds));
+        setOnline(follower, true);
+        String phase = restart ? "during follower restart and install" : "during snapshot install";
+        double during = measurePhase(phase, writes, () -> awaitInstalled(follower, timeout));
+        double after = measurePhase("after", writes, () -> BenchCluster.pause(seconds));
         Transfer transfer = Objects.requireNonNull(findTransfer(follower));
-        measureBackup(report, writes, leader, workDir.resolve("backup"));
-        measureDrop(report, collection, leader);
-        return report.metadata(MachineInfo.describe(workDir))
-                .metadata("nodes", NODES + " processes on this machine, sync policy force")
-                .metadata(
-                        "writes",
-                        settings.writesPerSecond() + "/s, open loop, one point with " + DIMENSION + " dimensions each")
-                .metadata(
-                        "points",
-                        DIMENSION + " dimensions and " + settings.payloadBytes() + " bytes of payload, all indexed"
-                                + " before the follower rejoins")
-                .metadata("checkpoints", "every " + settings.checkpointEntries() + " entries")
-                .metadata(
+        report.metadata(
                         "snapshot",
-                        format(transfer.mib(), "MiB") + " in " + format(transfer.seconds(), "s") + ", limit "
-                                + settings.sendMibPerSecond() + " MiB/s")
-                .metadata("install", format(transfer.mib() / transfer.seconds(), "MiB/s"))
-                .metadata("p99 during / before", format(during.percentileMs(99) / before.percentileMs(99), ""))
-                .metadata("p99 after / before", format(later.percentileMs(99) / before.percentileMs(99), ""));
+                        format(transfer.mib()) + " MiB in " + format(transfer.seconds()) + " s, limit "
+                                + sendMibPerSecond + " MiB/s")
+                .metadata("install", format(transfer.mib() / transfer.seconds()) + " MiB/s")
+                .metadata("p99 during / before", format(during / before))
+                .metadata("p99 after / before", format(after / before));
     }
 
-    /** Measures writes while a backup is written to the disk that the nodes use. */
-    private void measureBackup(Report report, OpenLoop writes, int leader, Path target) {
-        CompletableFuture<?> backup = CompletableFuture.runAsync(() -> {
-            try (BackupRepository repository = BackupRepository.open(target.toString(), null);
-                    GrapeClient reader =
-                            GrapeClient.connect(cluster.clientConfig().build())) {
-                BackupWriter.create(reader, repository, true);
-            }
-        });
-        measurePhase(report, "while a backup is taken", leader, () -> writes.runUntil(backup::isDone));
-        backup.join();
-    }
-
-    /**
-     * Measures writes to another collection while this one is dropped. Its files are deleted after the next
-     * checkpoint, within the phase.
-     */
-    private void measureDrop(Report report, CollectionInfo collection, int leader) {
-        CollectionInfo other = client.createCollection("others", DIMENSION, Metric.EUCLIDEAN);
-        write(other, 0, 1);
-        CompletableFuture<?> dropped = CompletableFuture.runAsync(() -> client.dropCollection(collection.name()));
-        measurePhase(
-                report,
-                "while the points are dropped",
-                leader,
-                () -> writeLoad(other).run(settings.seconds()));
-        dropped.join();
-    }
-
-    /** Returns a workload that overwrites a small set of points, so that the dataset does not grow. */
-    private OpenLoop writeLoad(CollectionInfo collection) {
-        float[] vector = new float[DIMENSION];
-        return new OpenLoop(settings.writesPerSecond(), number -> {
-            vector[0] = number;
-            return client.upsertAsync(collection, new PointBatch(DIMENSION).add(number % WORKLOAD_ID_COUNT, vector));
-        });
-    }
-
-    private void suspendFollower(int follower) throws IOException {
-        if (settings.restart()) {
-            cluster.stop(follower, TIMEOUT);
-        } else {
-            bench.signal(follower, "STOP");
+    /** Measures writes while an action runs, and returns their p99 latency in milliseconds. */
+    private double measurePhase(String name, Load writes, Runnable action) {
+        long firstCheckpoint = newestCheckpoint(leader);
+        try (BackgroundTask<Outcome> writing = writes.start()) {
+            action.run();
+            Outcome result = writing.finish();
+            long checkpoints = (newestCheckpoint(leader) - firstCheckpoint) / checkpointEntries();
+            result.addLatencies(report.row(name).higher("writes/s", 0, result.responsesPerSecond()))
+                    .lower("not acknowledged", 0, (double) result.failed())
+                    .info("checkpoints", 0, (double) checkpoints)
+                    .info("seconds", 1, result.seconds());
+            return result.percentileMs(99);
         }
     }
 
-    private void resumeFollower(int follower) throws IOException {
-        if (settings.restart()) {
-            cluster.start(follower);
-        } else {
-            bench.signal(follower, "CONT");
+    private void backUp(Path target) {
+        try (BackupRepository repository = BackupRepository.open(target.toString(), null);
+                GrapeClient reader =
+                        GrapeClient.connect(cluster.processes().clientConfig().build())) {
+            BackupWriter.create(reader, repository, true);
         }
     }
 
-    /** Waits for indexing to finish, so that its CPU usage does not distort the measurement. */
-    private void awaitIndexed(int leader) {
-        Await.until("indexing of " + settings.sizeMib() + " MiB", scaledTimeout(), () -> {
-            try {
-                return bench.scrape(leader).sum("grape_unindexed_points") < MAX_UNINDEXED_POINTS;
-            } catch (IOException ex) {
-                throw new UncheckedIOException(ex);
-            }
-        });
+    private void setOnline(int node, boolean isOnline) throws IOException {
+        LocalCluster processes = cluster.processes();
+        if (!restart) {
+            Subprocess.run("kill", isOnline ? "-CONT" : "-STOP", Long.toString(processes.pid(node)));
+        } else if (isOnline) {
+            processes.start(node);
+        } else {
+            processes.stop(node, TIMEOUT);
+        }
     }
 
-    private Duration scaledTimeout() {
-        return TIMEOUT.plusSeconds(settings.sizeMib());
-    }
-
-    private static String format(double value, String unit) {
-        return Double.isNaN(value)
-                ? "-"
-                : String.format(Locale.ROOT, "%.2f %s", value, unit).trim();
-    }
-
-    private interface Phase {
-        Outcome run();
-    }
-
-    private Outcome measurePhase(Report report, String name, int leader, Phase phase) {
-        long first = newestCheckpoint(leader);
-        Outcome result = phase.run();
-        report.addRow(
-                name,
-                result.responsesPerSecond(),
-                result.percentileMs(50),
-                result.percentileMs(99),
-                result.percentileMs(99.9),
-                result.percentileMs(100),
-                (double) result.failed(),
-                Math.floor((double) (newestCheckpoint(leader) - first) / settings.checkpointEntries()),
-                result.seconds());
-        return result;
+    private static String format(double value) {
+        return String.format(Locale.ROOT, "%.2f", value);
     }
 
     private NodeStatus status(int node) {
-        return client.node(node).statusAsync(GROUP).join();
+        return cluster.client().node(node).statusAsync(GROUP).join();
     }
 
-    private static BooleanSupplier after(double seconds) {
-        long endNs = System.nanoTime() + (long) (seconds * 1e9);
-        return () -> System.nanoTime() - endNs > 0;
-    }
-
-    /** Returns a condition that polls the follower's log file every 100 ms until the snapshot is installed. */
-    private BooleanSupplier installed(int follower) {
-        long deadlineNs = System.nanoTime() + scaledTimeout().toNanos();
-        return new BooleanSupplier() {
-            private long nextPollNs = System.nanoTime();
-            private boolean seen;
-
-            @Override
-            public boolean getAsBoolean() {
-                long nowNs = System.nanoTime();
-                if (!seen && nowNs - nextPollNs > 0) {
-                    nextPollNs = nowNs + 100_000_000;
-                    seen = findTransfer(follower) != null;
-                    if (nowNs - deadlineNs > 0) {
-                        throw new IllegalStateException(
-                                "timed out waiting for node " + follower + " to install a snapshot; see its log");
-                    }
-                }
-                return seen;
-            }
-        };
+    private void awaitInstalled(int follower, Duration timeout) {
+        Await.until("node " + follower + " to install a snapshot", timeout, () -> {
+            BenchCluster.pause(0.1);
+            return findTransfer(follower) != null;
+        });
     }
 
     private record Transfer(double mib, double seconds) {}
@@ -332,48 +237,41 @@ public final class SnapshotInstallBenchmark {
         double mib = 0;
         String index = "";
         OffsetDateTime startTime = OffsetDateTime.MIN;
-        for (String line : bench.readLog(follower)) {
+        for (String line : cluster.logged(follower, "SnapshotReceiver")) {
             Matcher started = TRANSFER_STARTED.matcher(line);
             Matcher installed = INSTALLED.matcher(line);
-            if (started.matches() && Long.parseLong(started.group(3)) >> 20 >= settings.sizeMib() / 2) {
+            if (started.matches() && Long.parseLong(started.group(3)) >> 20 >= sizeMib / 2) {
                 startTime = OffsetDateTime.parse(started.group(1));
                 index = started.group(2);
                 mib = Long.parseLong(started.group(3)) / (double) (1 << 20);
             } else if (installed.matches() && installed.group(2).equals(index)) {
-                double seconds = Duration.between(startTime, OffsetDateTime.parse(installed.group(1)))
-                                .toMillis()
-                        / 1e3;
-                return new Transfer(mib, seconds);
+                Duration elapsed = Duration.between(startTime, OffsetDateTime.parse(installed.group(1)));
+                return new Transfer(mib, elapsed.toMillis() / 1e3);
             }
         }
         return null;
     }
 
-    private void write(CollectionInfo collection, int round, int batches) {
-        Random random = new Random(round);
-        List<CompletableFuture<WriteResult>> responses = new ArrayList<>();
-        float[] vector = new float[DIMENSION];
-        byte[] payload = RandomPayload.ofLength(settings.payloadBytes(), random);
-        for (int batch = 0; batch < batches; batch++) {
-            PointBatch points = new PointBatch(DIMENSION);
-            for (int i = 0; i < settings.batchPoints(); i++) {
-                for (int component = 0; component < DIMENSION; component++) {
-                    vector[component] = random.nextFloat();
-                }
-                points.add(
-                        ((long) round << 32) + 1_000_000 + (long) batch * settings.batchPoints() + i, vector, payload);
-            }
-            responses.add(client.upsertAsync(collection, points));
-            if (responses.size() == IN_FLIGHT || batch == batches - 1) {
-                responses.forEach(CompletableFuture::join);
-                responses.clear();
-            }
-        }
+    /** Writes batches of points whose ids follow those of the measured writes. Each batch is one log entry. */
+    private void fill(BenchCollection points, int batches) {
+        ObjectNode payload = payloadBytes == 0
+                ? Payloads.empty()
+                : Payloads.parse(RandomPayload.ofLength(payloadBytes, new Random(1)));
+        Load load = Load.closed(IN_FLIGHT, batch -> {
+            long firstId = WORKLOAD_ID_COUNT + batch * batchPoints();
+            return points.api()
+                    .upsertAsync(LongStream.range(firstId, firstId + batchPoints())
+                            .mapToObj(
+                                    id -> Point.of(id, points.randomVector(id)).payload(payload))
+                            .toList());
+        });
+        load.runRequests(batches).requireSuccess();
     }
 
     /** Returns the index of the data group's latest checkpoint on a node, or 0 if there is none. */
     private long newestCheckpoint(int node) {
-        Path checkpoints = cluster.dataDirectory(node).resolve("checkpoints").resolve(Integer.toString(GROUP));
+        Path checkpoints =
+                cluster.processes().dataDirectory(node).resolve("checkpoints").resolve(Integer.toString(GROUP));
         try (Stream<Path> files = Files.walk(checkpoints)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".checkpoint"))

@@ -1,7 +1,13 @@
 package io.grape.benchmarks.soak;
 
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.ProcStat;
+import io.grape.benchmarks.report.Report;
+import java.io.File;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * A resource that the soak test checks for leaks.
@@ -36,35 +42,42 @@ enum Resource {
         return label;
     }
 
-    double usage(ResourceSample sample) {
+    /** Reads a node's current usage. Its heap must be pre-touched, with a fixed size of {@code heapMib}. */
+    double sample(BenchCluster cluster, int node, int heapMib) throws IOException {
+        long pid = cluster.processes().pid(node);
         return switch (this) {
-            case HEAP_MIB -> sample.heapMib();
-            case NATIVE_MIB -> sample.nativeMib();
-            case THREADS -> sample.threads();
-            case FILES -> sample.files();
-            case MAPPINGS -> sample.mappings();
-            case SESSIONS -> sample.sessions();
-            case DISK_MIB -> sample.diskMib();
+            case HEAP_MIB -> cluster.collectGarbage(node) / ProcStat.MIB;
+            case NATIVE_MIB -> ProcStat.field(ProcStat.read(pid, "status"), "RssAnon") / 1024.0 - heapMib;
+            case THREADS -> ProcStat.field(ProcStat.read(pid, "status"), "Threads");
+            case FILES -> new File("/proc/" + pid + "/fd").list().length;
+            case MAPPINGS -> ProcStat.read(pid, "maps").lines().count();
+            case SESSIONS -> cluster.scrape(node).sum("grape_sessions");
+            case DISK_MIB -> sizeBytes(cluster.processes().dataDirectory(node).toFile()) / ProcStat.MIB;
         };
+    }
+
+    /** Returns the size of a file or directory tree. Unlike {@code Files.walk}, it tolerates concurrent deletions. */
+    private static long sizeBytes(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(Resource::sizeBytes).sum();
     }
 
     /** The two medians that are compared, and whether the growth is within the limit. */
     record Trend(double earlyMedian, double lateMedian, boolean isStable) {}
 
     /** Evaluates one node's samples, which must be in time order. Requires at least {@link #MIN_SAMPLES}. */
-    Trend evaluate(List<ResourceSample> samples) {
-        List<ResourceSample> steadyState = samples.subList(samples.size() / 4, samples.size());
+    Trend evaluate(List<Double> samples) {
+        List<Double> steadyState = samples.subList(samples.size() / 4, samples.size());
         int third = steadyState.size() / 3;
         double earlyMedian = median(steadyState.subList(0, third));
         double lateMedian = median(steadyState.subList(steadyState.size() - third, steadyState.size()));
         return new Trend(earlyMedian, lateMedian, lateMedian <= earlyMedian * (1 + MAX_GROWTH) + allowance);
     }
 
-    private double median(List<ResourceSample> samples) {
-        double[] sorted = samples.stream().mapToDouble(this::usage).sorted().toArray();
-        return sorted.length % 2 == 1
-                ? sorted[sorted.length / 2]
-                : (sorted[sorted.length / 2 - 1] + sorted[sorted.length / 2]) / 2;
+    private static double median(List<Double> samples) {
+        return Report.median(samples.stream().mapToDouble(Double::doubleValue).toArray());
     }
 
     /** Returns a description of the growth limit for reports. */

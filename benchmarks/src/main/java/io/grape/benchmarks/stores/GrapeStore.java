@@ -1,124 +1,113 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Config;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.CallbackFuture;
+import io.grape.benchmarks.harness.Points;
+import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.client.CallbackClient;
+import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
-import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.client.SearchHit;
-import io.grape.model.schema.Metric;
-import java.io.IOException;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
 import java.net.URI;
-import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
-/** Grape with the default settings of {@code ./grape}, on one node or with three replicas. */
+/** Grape with default settings. All APIs of a single node search the same index; a cluster uses the collection API. */
 final class GrapeStore implements VectorStore {
-    private static final int DEFAULT_EF = 0;
+    static final String COLLECTION = "points";
 
-    /** The API through which sessions reach the cluster. */
-    enum Protocol {
-        AERON,
-        GRPC,
-        REST
-    }
-
-    private final int nodes;
-    private final Protocol protocol;
     private final BenchCluster cluster;
-    private final CollectionInfo collection;
+    private final VectorSet set;
+    private final GrpcApi grpc;
+    private CollectionClient collection;
 
-    private GrapeStore(int nodes, Protocol protocol, BenchCluster cluster, CollectionInfo collection) {
-        this.nodes = nodes;
-        this.protocol = protocol;
+    /** Creates the collection. The caller remains responsible for closing the cluster. */
+    GrapeStore(BenchCluster cluster, VectorSet set) {
         this.cluster = cluster;
-        this.collection = collection;
+        this.set = set;
+        this.collection = cluster.createCollection(COLLECTION, set).api();
+        this.grpc = new GrpcApi(URI.create(cluster.processes().grpcUrl(1)));
     }
 
-    static VectorStore start(int nodes, Protocol protocol, Path home, int dimension, boolean isAngular)
-            throws IOException {
-        BenchCluster cluster =
-                BenchCluster.start(home, new Config(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, ""));
-        try (GrapeClient client = cluster.connect()) {
-            CollectionInfo collection =
-                    cluster.createCollection(client, "points", dimension, isAngular ? Metric.COSINE : Metric.EUCLIDEAN);
-            return new GrapeStore(nodes, protocol, cluster, collection);
-        }
-    }
-
-    @Override
-    public String name() {
-        String name = nodes == 1 ? "Grape, one node" : "Grape, " + nodes + " replicas";
-        return switch (protocol) {
-            case AERON -> name;
-            case GRPC -> name + ", gRPC";
-            case REST -> name + ", REST";
-        };
+    /** Replaces the collection with an empty one. */
+    void clear() {
+        cluster.client().dropCollection(COLLECTION);
+        collection = cluster.createCollection(COLLECTION, set).api();
     }
 
     @Override
     public String settings() {
-        return "sync policy force, linearizable searches, otherwise default settings";
+        return "sync policy force, linearizable searches; the callback API returns no payloads";
     }
 
     @Override
-    public Session connect() {
-        return switch (protocol) {
-            case AERON -> new GrapeSession(cluster.connect(), collection);
-            case GRPC -> new GrpcSession(URI.create(cluster.processes().grpcUrl(1)), collection.name());
-            case REST -> new RestSession(cluster.processes().httpUrl(1), collection.name());
-        };
-    }
-
-    @Override
-    public long finishIndexing() {
-        cluster.awaitWarmUp();
-        return cluster.awaitIndexed(BenchCluster.TIMEOUT.multipliedBy(6));
-    }
-
-    @Override
-    public List<Integer> efValues() {
-        return List.of(DEFAULT_EF);
-    }
-
-    @Override
-    public double residentBytes() throws IOException {
-        double bytes = 0;
-        for (int node = 1; node <= nodes; node++) {
-            bytes += ProportionalSetSize.bytes(cluster.processes().pid(node));
+    public Map<String, Api> apis() {
+        if (pids().size() > 1) {
+            return Map.of("Grape, " + pids().size() + " replicas", new CollectionApi());
         }
-        return bytes;
+        Map<String, Api> apis = new LinkedHashMap<>();
+        apis.put("Grape, one node", new CollectionApi());
+        apis.put("Grape, one node, callbacks", new CallbackApi());
+        apis.put("Grape, one node, gRPC", grpc);
+        apis.put("Grape, one node, REST", new RestApi(cluster.processes().httpUrl(1)));
+        return apis;
+    }
+
+    @Override
+    public double finishIndexing() {
+        return cluster.awaitIndexed();
+    }
+
+    @Override
+    public void setEf(int ef) {
+        collection.setDefaultEf(ef);
+    }
+
+    @Override
+    public List<Long> pids() {
+        return cluster.pids();
     }
 
     @Override
     public void close() {
-        cluster.close();
+        grpc.close();
     }
 
-    private record GrapeSession(GrapeClient client, CollectionInfo collection) implements Session {
+    private final class CollectionApi implements Api {
         @Override
-        public void upsert(long firstId, float[][] vectors) {
-            PointBatch batch = new PointBatch(collection.dimension());
-            for (int i = 0; i < vectors.length; i++) {
-                batch.add(firstId + i, vectors[i]);
-            }
-            client.upsert(collection, batch);
+        public void upsert(List<Point> points) {
+            collection.upsert(points);
         }
 
         @Override
-        public int search(float[] query, int ef, int[] resultIds) {
-            List<SearchHit> nearest = client.search(collection, query, resultIds.length, Consistency.LINEARIZABLE)
-                    .hits();
-            for (int i = 0; i < nearest.size(); i++) {
-                resultIds[i] = (int) nearest.get(i).id();
+        public int[] search(float[] query) {
+            return Points.checkedIds(collection.query(Points.nearest(query)));
+        }
+    }
+
+    private final class CallbackApi implements Api {
+        private final CallbackClient callbacks = cluster.client().callbacks(BenchCluster.TIMEOUT);
+
+        @Override
+        public void upsert(List<Point> points) {
+            PointBatch batch = new PointBatch(set.dimension());
+            for (Point point : points) {
+                batch.add(point.id().number(), VectorStore.vectorOf(point), Payloads.toBytes(point.payload()));
             }
-            return nearest.size();
+            CallbackFuture.send(reply -> callbacks.upsert(collection.collection(), batch, reply))
+                    .join();
         }
 
         @Override
-        public void close() {
-            client.close();
+        public int[] search(float[] query) {
+            CollectionInfo target = collection.collection();
+            return CallbackFuture.send(
+                            reply -> callbacks.search(target, query, Points.K, Consistency.LINEARIZABLE, reply))
+                    .join();
         }
     }
 }

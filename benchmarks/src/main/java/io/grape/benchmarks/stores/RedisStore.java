@@ -1,124 +1,107 @@
 package io.grape.benchmarks.stores;
 
+import io.grape.benchmarks.harness.Points;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.testbed.process.Subprocess;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.params.VAddParams;
 import redis.clients.jedis.params.VSimParams;
 
-/** Redis with a vector set, syncing its append-only file before each response. Supports only cosine distance. */
-final class RedisStore implements VectorStore {
+/** Redis with a vector set, whose attributes hold the payloads. Supports only cosine distance. */
+final class RedisStore implements VectorStore, VectorStore.Api {
     private static final String KEY = "points";
     private static final int TIMEOUT_MS = 600_000;
 
-    private final ServerProcess server;
-    private final int port;
-    private final String version;
+    private final Subprocess server;
+    private final ConnectionPool<Jedis> connections;
+    private int ef;
 
-    private RedisStore(ServerProcess server, int port, String version) {
+    private RedisStore(Subprocess server, int port) {
         this.server = server;
-        this.port = port;
-        this.version = version;
+        this.connections = new ConnectionPool<>(() -> new Jedis("127.0.0.1", port, TIMEOUT_MS));
     }
 
-    /**
-     * Starts a server on an empty directory.
-     *
-     * @param binDir directory with {@code redis-server}, 8.0 or newer
-     */
-    static VectorStore start(Path binDir, Path home) throws IOException {
-        Files.createDirectories(home);
+    /** Starts {@code redis-server}, 8.2 or later, in an empty directory. */
+    static VectorStore start(Path program, Path home) throws IOException {
         int port = FreePorts.find(1).getFirst();
-        ServerProcess server = ServerProcess.start(
-                List.of(
-                        binDir.resolve("redis-server").toString(),
-                        "--port",
-                        Integer.toString(port),
-                        "--bind",
-                        "127.0.0.1",
-                        "--dir",
-                        home.toString(),
-                        "--save",
-                        "",
-                        "--appendonly",
-                        "yes",
-                        "--appendfsync",
-                        "always"),
-                home.resolve("redis.log"),
-                port);
-        try (Jedis jedis = new Jedis("127.0.0.1", port, TIMEOUT_MS)) {
-            String info = jedis.info("server");
-            String version = info.lines()
-                    .filter(line -> line.startsWith("redis_version:"))
-                    .findFirst()
-                    .orElse("redis_version:?");
-            return new RedisStore(server, port, version.substring(version.indexOf(':') + 1));
-        }
-    }
-
-    @Override
-    public String name() {
-        return "Redis, a vector set";
+        Path config = Files.writeString(home.resolve("redis.conf"), """
+                bind 127.0.0.1
+                port %d
+                dir "%s"
+                save ""
+                appendonly yes
+                appendfsync always
+                """.formatted(port, home));
+        Subprocess server = Subprocess.start(List.of(program.toString(), config.toString()), home.resolve("redis.log"));
+        return new RedisStore(server.awaitOutput("Ready to accept connections"), port);
     }
 
     @Override
     public String settings() {
-        return "Redis " + version + ", one server, appendfsync always, default index (int8, M 16, EF 200),"
-                + " one pipeline per batch";
+        String version = connections.call(Jedis::info).replaceAll("(?s).*redis_version:(\\S+).*", "$1");
+        return "Redis " + version + ", appendfsync always, default index (int8, M 16, EF 200), one pipeline per batch";
     }
 
     @Override
-    public Session connect() {
-        return new RedisSession(new Jedis("127.0.0.1", port, TIMEOUT_MS));
+    public Map<String, Api> apis() {
+        return Map.of("Redis, a vector set", this);
+    }
+
+    /** Redis indexes each point before acknowledging it. */
+    @Override
+    public double finishIndexing() {
+        return 0;
     }
 
     @Override
-    public long finishIndexing() {
-        // Redis indexes each point before acknowledging it.
-        return System.nanoTime();
+    public void setEf(int ef) {
+        this.ef = ef;
     }
 
     @Override
-    public List<Integer> efValues() {
-        return List.of(40, 80, 160, 320, 640, 1280, 2560);
+    public List<Long> pids() {
+        return List.of(server.pid());
     }
 
     @Override
-    public double residentBytes() throws IOException {
-        return ProportionalSetSize.bytes(server.pid());
+    public void upsert(List<Point> points) {
+        connections.call(jedis -> {
+            List<Response<Boolean>> replies = new ArrayList<>();
+            try (Pipeline pipeline = jedis.pipelined()) {
+                for (Point point : points) {
+                    VAddParams payload =
+                            new VAddParams().setAttr(point.payload().toString());
+                    replies.add(pipeline.vadd(
+                            KEY, VectorStore.vectorOf(point), point.id().toString(), payload));
+                }
+            }
+            return replies.stream().map(Response::get).toList(); // throws if a command failed
+        });
+    }
+
+    @Override
+    public int[] search(float[] query) {
+        VSimParams options = new VSimParams().count(Points.K).ef(ef);
+        return connections.call(jedis -> jedis.vsimWithScoresAndAttribs(KEY, query, options)).entrySet().stream()
+                .mapToInt(hit -> Points.checkedId(
+                        Long.parseLong(hit.getKey()),
+                        Payloads.parse(hit.getValue().getAttributes())))
+                .toArray();
     }
 
     @Override
     public void close() {
+        connections.close();
         server.close();
-    }
-
-    private record RedisSession(Jedis jedis) implements Session {
-        @Override
-        public void upsert(long firstId, float[][] vectors) {
-            Pipeline pipeline = jedis.pipelined();
-            for (int i = 0; i < vectors.length; i++) {
-                pipeline.vadd(KEY, vectors[i], Long.toString(firstId + i));
-            }
-            pipeline.syncAndReturnAll();
-        }
-
-        @Override
-        public int search(float[] query, int ef, int[] resultIds) {
-            List<String> nearest = jedis.vsim(
-                    KEY, query, new VSimParams().count(resultIds.length).ef(ef));
-            for (int i = 0; i < nearest.size(); i++) {
-                resultIds[i] = Integer.parseInt(nearest.get(i));
-            }
-            return nearest.size();
-        }
-
-        @Override
-        public void close() {
-            jedis.close();
-        }
     }
 }

@@ -1,190 +1,182 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.benchmarks.cluster.ClosedLoop;
-import io.grape.benchmarks.cluster.OpenLoop;
-import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.stores.VectorStore.Session;
+import io.grape.benchmarks.harness.BackgroundTask;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.Outcome;
+import io.grape.benchmarks.harness.Points;
+import io.grape.benchmarks.harness.ProcStat;
+import io.grape.benchmarks.report.Report;
+import io.grape.benchmarks.stores.VectorStore.Api;
 import io.grape.benchmarks.vectors.data.Corpus;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongPredicate;
+import java.util.function.IntPredicate;
 
-/**
- * Runs write and search workloads against one store. Search threads borrow sessions from a pool; each writer opens
- * its own.
- */
+/** The measurements of one store, each of which adds columns to the rows of its APIs. Not thread-safe. */
 final class StoreWorkload implements AutoCloseable {
-    static final int K = 10;
-    static final int WRITERS = 4;
-    static final int BATCH_SIZE = 128;
+    static final int IN_FLIGHT = 4;
+    static final int SEARCHES_PER_SECOND = 100;
+    static final int PACED_POINTS_PER_SECOND = 1_000;
 
-    /**
-     * Number of search threads. If a stall occupies them all, requests queue and the wait counts towards their
-     * latency.
-     */
-    private static final int SEARCHERS = 8;
+    private static final int ROUNDS = 3;
 
+    /** The largest value that pgvector accepts. */
+    private static final int MAX_EF = 1_000;
+
+    /** If a stall occupies all of these threads, searches queue and the wait counts towards their latency. */
+    private final ExecutorService searchers = Executors.newFixedThreadPool(2 * IN_FLIGHT);
+
+    private final ExecutorService writers = Executors.newFixedThreadPool(IN_FLIGHT);
     private final VectorStore store;
+    private final Map<String, Api> apis;
     private final Corpus corpus;
-    private final BlockingQueue<Session> sessions = new ArrayBlockingQueue<>(SEARCHERS);
-    private final ExecutorService searchers = Executors.newFixedThreadPool(SEARCHERS);
-    private final AtomicLong nextId;
-    private int ef;
+    private final Report report;
 
-    StoreWorkload(VectorStore store, Corpus corpus) throws IOException {
+    StoreWorkload(VectorStore store, Corpus corpus, Report report) {
         this.store = store;
+        this.apis = store.apis();
         this.corpus = corpus;
-        this.nextId = new AtomicLong(corpus.rowCount());
-        for (int i = 0; i < SEARCHERS; i++) {
-            sessions.add(store.connect());
-        }
+        this.report = report;
     }
 
-    /** Upserts every row once from several sessions and returns the elapsed seconds. */
-    double loadAll() {
-        AtomicLong next = new AtomicLong();
-        long startNs = System.nanoTime();
-        write(WRITERS, next, firstId -> firstId >= corpus.rowCount());
-        return (System.nanoTime() - startNs) / 1e9;
+    /** Returns the row names of the APIs. */
+    List<String> names() {
+        return List.copyOf(apis.keySet());
     }
 
-    /**
-     * Inserts the dataset's rows under new ids as fast as possible until stopped. Returns the number of points
-     * written.
-     */
-    long load(LongPredicate shouldStop) {
-        long before = nextId.get();
-        write(WRITERS, nextId, shouldStop);
-        return nextId.get() - before;
+    /** Upserts the first rows of the dataset through an API, and returns the elapsed seconds. */
+    double load(String name, int rows) {
+        return Load.closed(IN_FLIGHT, batch -> upsert(apis.get(name), batch, rows))
+                .runRequests(Math.ceilDiv(rows, BenchCollection.BATCH_POINTS))
+                .requireSuccess()
+                .elapsedSeconds();
     }
 
-    /** Inserts the dataset's rows under new ids at a fixed rate until stopped. Returns the number of points written. */
-    long load(int perSecond, LongPredicate shouldStop) {
-        long before = nextId.get();
-        long startNs = System.nanoTime();
-        write(1, nextId, firstId -> {
-            long dueNs = startNs + (firstId - before) * TimeUnit.SECONDS.toNanos(1) / perSecond;
-            while (!shouldStop.test(firstId) && System.nanoTime() - dueNs < 0) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-            }
-            return shouldStop.test(firstId);
+    private CompletableFuture<?> upsert(Api api, long batch, long rows) {
+        return CompletableFuture.runAsync(() -> api.upsert(BenchCollection.batch(batch, rows, corpus::row)), writers);
+    }
+
+    /** Loads and indexes the dataset. The store must be empty. */
+    void measureLoad(String name) {
+        int rows = corpus.rowCount();
+        double seconds = load(name, rows);
+        report.row(name)
+                .higher("points/s", 0, rows / seconds)
+                .higher("points/s, including indexing", 0, rows / (seconds + store.finishIndexing()));
+    }
+
+    /** Selects the {@code ef} for a recall, and records the recall that each API then reaches. */
+    void tune(double targetRecall) {
+        String first = names().getFirst();
+        int ef = smallestEf(candidate -> {
+            store.setEf(candidate);
+            return corpus.recall(apis.get(first)::search) >= targetRecall;
         });
-        return nextId.get() - before;
+        store.setEf(ef);
+        report.metadata(first, store.settings()).metadata(first + ", width", Integer.toString(ef));
+        apis.forEach((name, api) -> report.row(name).higher("recall@10", 3, corpus.recall(api::search)));
     }
 
-    /** Runs writers that each claim and upsert batches of ids until the stop condition holds for the next id. */
-    private void write(int writers, AtomicLong next, LongPredicate shouldStop) {
-        List<CompletableFuture<Void>> futures = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(writers)) {
-            for (int i = 0; i < writers; i++) {
-                futures.add(CompletableFuture.runAsync(
-                        () -> {
-                            try (Session session = store.connect()) {
-                                write(session, next, shouldStop);
-                            } catch (IOException ex) {
-                                throw new UncheckedIOException(ex);
-                            }
-                        },
-                        threads));
+    /** Finds the smallest sufficient value to within 5% by geometric bisection, or the maximum if there is none. */
+    static int smallestEf(IntPredicate isSufficient) {
+        int low = Points.K;
+        int high = MAX_EF;
+        while (high > Math.max(low + 1, 1.05 * low)) {
+            int middle = (int) Math.round(Math.sqrt(low * high));
+            if (isSufficient.test(middle)) {
+                high = middle;
+            } else {
+                low = middle;
             }
         }
-        futures.forEach(CompletableFuture::join);
+        return high;
     }
 
-    private void write(Session session, AtomicLong next, LongPredicate shouldStop) throws IOException {
-        while (!shouldStop.test(next.get())) {
-            long firstId = next.getAndAdd(BATCH_SIZE);
-            long end = firstId < corpus.rowCount()
-                    ? Math.min(firstId + BATCH_SIZE, corpus.rowCount())
-                    : firstId + BATCH_SIZE;
-            float[][] vectors = new float[(int) (end - firstId)][corpus.set().dimension()];
-            for (int i = 0; i < vectors.length; i++) {
-                corpus.read((int) ((firstId + i) % corpus.rowCount()), vectors[i]);
-            }
-            if (vectors.length > 0) {
-                session.upsert(firstId, vectors);
-            }
+    /** Warms up every API and then measures them in alternating rounds, so that none benefits from its position. */
+    void measureSearches(int warmUpSearches, double seconds) {
+        for (int round = 0; round < ROUNDS; round++) {
+            apis.forEach((name, api) -> {
+                Outcome warmUp = Load.serial(number -> search(api, number))
+                        .runRequests(Math.ceilDiv(warmUpSearches, ROUNDS))
+                        .requireSuccess();
+                report.round(name).higher("searches/s in warm-up", 0, warmUp.responsesPerSecond());
+            });
         }
-    }
-
-    /**
-     * Selects the smallest {@code ef} that reaches the target recall, or the largest if none does.
-     *
-     * @return the recall at the selected value
-     */
-    double chooseEf(double targetRecall) {
-        double recall = 0;
-        for (int candidate : store.efValues()) {
-            ef = candidate;
-            recall = recall();
-            if (recall >= targetRecall) {
-                break;
-            }
+        for (int round = 0; round < ROUNDS; round++) {
+            apis.forEach((name, api) -> {
+                double cpuBefore = ProcStat.totalCpuSeconds(store.pids());
+                Outcome serial = Load.serial(number -> search(api, number))
+                        .run(seconds / ROUNDS)
+                        .requireSuccess();
+                double cpuSeconds = ProcStat.totalCpuSeconds(store.pids()) - cpuBefore;
+                report.round(name)
+                        .lower("p50 us", 0, serial.percentileUs(50))
+                        .lower("server CPU us", 0, 1e6 * cpuSeconds / serial.responses());
+            });
         }
-        return recall;
-    }
-
-    int ef() {
-        return ef;
-    }
-
-    private double recall() {
-        List<CompletableFuture<Integer>> hits = new ArrayList<>();
-        for (int query = 0; query < corpus.queryCount(); query++) {
-            int number = query;
-            hits.add(searchAsync(resultIds -> corpus.countHits(number, resultIds, K), query));
+        // Concurrency takes new paths through the server, whose compilation must not count as the CPU time of a search.
+        for (int round = 0; round < ROUNDS; round++) {
+            apis.forEach((name, api) -> report.round(name).higher("searches/s", 0, throughput(api, seconds / ROUNDS)));
         }
-        return hits.stream().mapToLong(CompletableFuture::join).sum() / (double) (K * corpus.queryCount());
+        report.row(names().getFirst()).lower("MiB", 0, ProcStat.proportionalBytes(store.pids()) / ProcStat.MIB);
     }
 
-    Outcome searchClosedLoop(int inFlight, double seconds) {
-        return new ClosedLoop(inFlight, number -> searchAsync(resultIds -> 0, number)).run(seconds);
+    /** Each client thread has its own loop, because a shared sender would add two hand-offs to every search. */
+    private double throughput(Api api, double seconds) {
+        List<BackgroundTask<Outcome>> clients = new ArrayList<>();
+        for (int i = 0; i < IN_FLIGHT; i++) {
+            int firstQuery = i * corpus.queryCount() / IN_FLIGHT;
+            Load load = Load.serial(number -> search(api, firstQuery + number));
+            clients.add(BackgroundTask.call("searches", _ -> load.run(seconds).requireSuccess()));
+        }
+        return clients.stream()
+                .mapToDouble(client -> client.finish().responsesPerSecond())
+                .sum();
     }
 
-    Outcome searchOpenLoop(int perSecond, double seconds) {
-        return new OpenLoop(perSecond, number -> searchAsync(resultIds -> 0, number)).run(seconds);
+    /** Measures open-loop searches through the first API while new points are written at three rates. */
+    void measureDuringWrites(double seconds) {
+        Api api = apis.get(names().getFirst());
+        Load searches = Load.open(
+                SEARCHES_PER_SECOND, number -> CompletableFuture.runAsync(() -> search(api, number), searchers));
+        AtomicLong nextBatch = new AtomicLong(Math.ceilDiv(corpus.rowCount(), BenchCollection.BATCH_POINTS));
+        Load.Request insert = _ -> upsert(api, nextBatch.getAndIncrement(), Long.MAX_VALUE);
+
+        Outcome idle = searches.run(seconds);
+        var pacedWrites = Load.open((double) PACED_POINTS_PER_SECOND / BenchCollection.BATCH_POINTS, insert)
+                .start();
+        Outcome paced = searches.run(seconds);
+        pacedWrites.finish().requireSuccess();
+        var bulkWrites = Load.closed(IN_FLIGHT, insert).start();
+        Outcome bulk = searches.run(seconds);
+        double batchesPerSecond = bulkWrites.finish().requireSuccess().responsesPerSecond();
+        report.row(names().getFirst())
+                .lower("idle p50 ms", 2, idle.percentileMs(50))
+                .lower("idle p99 ms", 2, idle.percentileMs(99))
+                .lower("paced p99 ms", 2, paced.percentileMs(99))
+                .lower("paced / idle", 1, paced.percentileMs(99) / idle.percentileMs(99))
+                .lower("bulk p99 ms", 2, bulk.percentileMs(99))
+                .lower("bulk / idle", 1, bulk.percentileMs(99) / idle.percentileMs(99))
+                .higher("bulk points/s", 0, batchesPerSecond * BenchCollection.BATCH_POINTS)
+                .lower("not answered", 0, (double) (idle.failed() + paced.failed() + bulk.failed()));
     }
 
-    private interface HitCounter {
-        int count(int[] resultIds);
-    }
-
-    private CompletableFuture<Integer> searchAsync(HitCounter hitCounter, long query) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    // The pool has one session per thread, so it cannot be empty here.
-                    Session session = sessions.remove();
-                    try {
-                        int[] resultIds = new int[K];
-                        int count = session.search(corpus.query(query), ef, resultIds);
-                        if (count != K) {
-                            throw new IOException("search returned " + count + " points, expected " + K);
-                        }
-                        return hitCounter.count(resultIds);
-                    } catch (IOException ex) {
-                        throw new UncheckedIOException(ex);
-                    } finally {
-                        sessions.add(session);
-                    }
-                },
-                searchers);
+    private void search(Api api, long number) {
+        int hits = api.search(corpus.query(number)).length;
+        if (hits != Points.K) {
+            throw new IllegalStateException("a search returned " + hits + " points, expected " + Points.K);
+        }
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         searchers.close();
-        for (Session session : sessions) {
-            session.close();
-        }
+        writers.close();
     }
 }

@@ -1,225 +1,203 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.ClusterBenchmark;
+import io.grape.benchmarks.harness.Datasets;
+import io.grape.benchmarks.harness.ProcStat;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.stores.GrapeStore.Protocol;
 import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.cli.OptionRules;
 import io.grape.testbed.process.Directories;
+import java.io.File;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongPredicate;
-import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Runs the same dataset and workloads against each vector store, sequentially on the same machine. */
-public final class StoresBenchmark {
-    private static final int THROTTLED_POINTS_PER_SECOND = 1_000;
-    private static final int REPLICAS = 3;
+@Command(
+        name = "stores",
+        description = {
+            "Compares loading and search through Grape's APIs with Redis and pgvector, at equal recall.",
+            "PostgreSQL and Redis are skipped if they are not found."
+        })
+public final class StoresBenchmark extends ClusterBenchmark {
+    private static final int WARM_UP_ROWS = 50_000;
 
-    /** On two cores, the JIT needs about 40 seconds to compile a gRPC client and server. */
-    private static final int WARM_UP_FACTOR = 5;
+    /** The peers are compiled ahead of time, so only their Java clients need to warm up. */
+    private static final int PEER_WARM_UP_DIVISOR = 10;
 
-    private static final List<Column> COLUMNS = List.of(
-            Column.higherIsBetter("points/s", 0),
-            Column.higherIsBetter("points/s, including indexing", 0),
-            Column.higherIsBetter("recall@10", 3),
-            Column.higherIsBetter("searches/s", 0),
-            Column.higherIsBetter("searches/s in warm-up", 0),
-            Column.lowerIsBetter("idle p50 ms", 2),
-            Column.lowerIsBetter("idle p99 ms", 2),
-            Column.lowerIsBetter("paced p99 ms", 2),
-            Column.lowerIsBetter("paced / idle", 1),
-            Column.lowerIsBetter("bulk p99 ms", 2),
-            Column.lowerIsBetter("bulk / idle", 1),
-            Column.higherIsBetter("bulk points/s", 0),
-            Column.lowerIsBetter("not answered", 0),
-            Column.lowerIsBetter("MiB", 0));
+    @Option(names = "--systems", split = ",", description = "Any of grape (one node), cluster, redis and postgres.")
+    private List<Target> targets = List.of(Target.values());
 
-    private final VectorSet set;
-    private final Corpus corpus;
-    private final Settings settings;
-    private final PrintWriter progress;
-    private final Report report;
+    @Option(names = "--set", description = Datasets.NAMES)
+    private String datasetName = "glove-100";
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param seconds duration of each workload
-     * @param inFlight concurrent searches in the closed-loop workload
-     * @param rate searches per second in the open-loop workloads
-     * @param targetRecall target recall for stores whose {@code ef} is tuned
-     * @param postgres directory of the PostgreSQL binaries, or null to skip PostgreSQL
-     * @param redis directory of the Redis binaries, or null to skip Redis
-     */
-    public record Settings(
-            double seconds,
+    @Option(names = "--rows", description = "Points to store.")
+    private int rows = 50_000;
 
-            int inFlight,
-            int rate,
-            double targetRecall,
-            @Nullable Path postgres,
-            @Nullable Path redis) {}
+    @Option(names = "--seconds", description = "Duration of each workload.")
+    private double seconds = 15;
 
-    private interface StoreLauncher {
-        VectorStore start(Path workDir) throws IOException;
+    @Option(
+            names = "--warm-up",
+            paramLabel = "N",
+            description = "Searches through each of Grape's APIs before measuring.")
+    private int warmUpSearches = 30_000;
+
+    @Option(names = "--recall", description = "Recall to which the ef of every system is tuned.")
+    private double targetRecall = 0.95;
+
+    @Option(
+            names = "--postgres",
+            paramLabel = "DIR",
+            description = "Directory of postgres and initdb, if not on the PATH.")
+    private @Nullable Path postgres;
+
+    @Option(
+            names = "--redis",
+            paramLabel = "DIR",
+            description = "Directory of redis-server 8.2 or later, if not on the PATH.")
+    private @Nullable Path redis;
+
+    @Option(names = "--no-peers", description = "Benchmark Grape only.")
+    private boolean noPeers;
+
+    @Mixin
+    private Datasets datasets;
+
+    private Corpus corpus;
+    private Report report;
+
+    private enum Target {
+        GRAPE,
+        CLUSTER,
+        REDIS,
+        POSTGRES
     }
 
-    private StoresBenchmark(Path workDir, VectorSet set, Settings settings, PrintWriter progress) throws IOException {
-        this.set = set;
-        this.corpus = Corpus.open(set);
-        this.settings = settings;
-        this.progress = progress;
-        this.report = new Report(
-                        "Vector stores, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
-                        COLUMNS)
-                .metadata(MachineInfo.describe(workDir))
-                .metadata(
-                        "durability",
-                        "writes wait for fsync; Grape with " + REPLICAS + " replicas waits for fsync on two nodes")
+    @Override
+    protected void validate(OptionRules rules) {
+        rules.excludes("--no-peers", "--postgres", "--redis", "--systems")
+                .noEffectIf(!targets.contains(Target.REDIS), "without redis in --systems", "--redis")
+                .noEffectIf(!targets.contains(Target.POSTGRES), "without postgres in --systems", "--postgres")
+                .positive("--seconds", "--warm-up", "--recall");
+    }
+
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of("--set", "random-8", "--rows", 256, "--seconds", 0.2, "--warm-up", 30);
+    }
+
+    @Override
+    protected void measure(Path home) throws IOException {
+        VectorSet set = datasets.prepare(datasetName, rows);
+        corpus = Corpus.open(set);
+        report = new Report(
+                        "Vector stores, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension())
+                .metadata("durability", "writes wait for fsync; with three replicas, on two nodes")
                 .metadata(
                         "writes",
-                        StoreWorkload.WRITERS + " sessions, batches of " + StoreWorkload.BATCH_SIZE
-                                + ", closed loop; paced: " + THROTTLED_POINTS_PER_SECOND
-                                + " points per second from one session")
+                        "batches of " + BenchCollection.BATCH_POINTS + " with payloads, " + StoreWorkload.IN_FLIGHT
+                                + " in flight; paced: " + StoreWorkload.PACED_POINTS_PER_SECOND + " points per second")
                 .metadata(
                         "searches",
-                        "k " + StoreWorkload.K + "; throughput with " + settings.inFlight()
-                                + " in flight; open-loop latency at " + settings.rate()
-                                + " per second with no writes, paced writes and bulk writes")
-                .metadata(
-                        "width",
-                        "smallest ef that reaches recall " + settings.targetRecall() + "; Grape uses its default");
-    }
-
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory working directory on the disk under test; deleted afterwards
-     * @param set prepared dataset
-     * @throws IOException if a store cannot be started or fails
-     */
-    public static Report run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
-            throws IOException {
-        Path workDir = Directories.recreate(directory.toAbsolutePath());
-        try {
-            return new StoresBenchmark(workDir, set, settings, progress).measure(workDir);
-        } finally {
-            Directories.deleteRecursively(workDir);
-        }
-    }
-
-    private Report measure(Path workDir) throws IOException {
-        for (Map.Entry<String, StoreLauncher> entry : stores().entrySet()) {
-            Path storeDir = workDir.resolve(entry.getKey());
-            try (VectorStore store = entry.getValue().start(storeDir)) {
-                report.metadata(store.name(), store.settings());
-                measure(store);
-            } catch (PostgresStore.MissingPgvectorException ex) {
-                printProgress(ex.getMessage() + "; skipping PostgreSQL");
-                report.metadata("left out", String.valueOf(ex.getMessage()));
+                        "k 10 with payloads; p50 us and server CPU one at a time; searches/s with "
+                                + StoreWorkload.IN_FLIGHT + " in flight; idle, paced and bulk at "
+                                + StoreWorkload.SEARCHES_PER_SECOND + " per second")
+                .metadata("width", "smallest ef that reaches recall " + targetRecall);
+        for (Target target : noPeers ? List.of(Target.GRAPE, Target.CLUSTER) : targets) {
+            progress("Measuring %s", target);
+            Path directory = Directories.recreate(home.resolve("store"));
+            switch (target) {
+                case GRAPE -> measureGrape(1, directory);
+                case CLUSTER -> measureGrape(3, directory);
+                case REDIS -> {
+                    Path program = findProgram("redis-server", redis);
+                    measurePeer(
+                            target, program == null || !set.isAngular() ? null : RedisStore.start(program, directory));
+                }
+                case POSTGRES -> {
+                    Path program = findProgram("postgres", postgres);
+                    measurePeer(target, program == null ? null : PostgresStore.start(program, directory, set));
+                }
             }
-            Directories.deleteRecursively(storeDir);
         }
-        return report;
+        publish(report, "stores");
     }
 
-    private Map<String, StoreLauncher> stores() {
-        Map<String, StoreLauncher> stores = new LinkedHashMap<>();
-        Path postgres = settings.postgres();
-        if (postgres != null) {
-            stores.put("postgres", workDir -> PostgresStore.start(postgres, workDir, set.dimension(), set.isAngular()));
-        }
-        Path redis = settings.redis();
-        if (redis != null && set.isAngular()) {
-            stores.put("redis", workDir -> RedisStore.start(redis, workDir));
-        }
-        for (Protocol protocol : Protocol.values()) {
-            stores.put(
-                    "grape-1-" + protocol,
-                    workDir -> GrapeStore.start(1, protocol, workDir, set.dimension(), set.isAngular()));
-        }
-        stores.put(
-                "grape-3",
-                workDir -> GrapeStore.start(REPLICAS, Protocol.AERON, workDir, set.dimension(), set.isAngular()));
-        return stores;
-    }
-
-    private void measure(VectorStore store) throws IOException {
-        printProgress(store.name() + ": loading " + set.rows() + " points");
-        try (StoreWorkload workload = new StoreWorkload(store, corpus)) {
-            double loadSeconds = workload.loadAll();
-            long startNs = System.nanoTime();
-            double indexedSeconds = loadSeconds + (store.finishIndexing() - startNs) / 1e9;
-            double recall = workload.chooseEf(settings.targetRecall());
-            report.metadata(store.name() + ", width", workload.ef() == 0 ? "default" : Integer.toString(workload.ef()));
-            printProgress(store.name() + ": searching at recall " + recall);
-            Outcome warmUp = workload.searchClosedLoop(settings.inFlight(), WARM_UP_FACTOR * settings.seconds());
-            Outcome saturated = workload.searchClosedLoop(settings.inFlight(), settings.seconds());
-            workload.searchOpenLoop(settings.rate(), settings.seconds() / 4); // let the store settle
-            MixedResult idle = searchDuringWrites(workload, shouldStop -> 0);
-            printProgress(store.name() + ": searching during writes");
-            MixedResult throttled =
-                    searchDuringWrites(workload, shouldStop -> workload.load(THROTTLED_POINTS_PER_SECOND, shouldStop));
-            MixedResult bulk = searchDuringWrites(workload, workload::load);
-            report.addRow(
-                    store.name(),
-                    set.rows() / loadSeconds,
-                    set.rows() / indexedSeconds,
-                    recall,
-                    saturated.responsesPerSecond(),
-                    warmUp.responsesPerSecond(),
-                    idle.searches().percentileMs(50),
-                    idle.p99(),
-                    throttled.p99(),
-                    throttled.p99() / idle.p99(),
-                    bulk.p99(),
-                    bulk.p99() / idle.p99(),
-                    bulk.points() / bulk.searches().elapsedSeconds(), // writes continue until the last search completes
-                    warmUp.failed() + saturated.failed() + idle.failed() + throttled.failed() + bulk.failed(),
-                    store.residentBytes() / (1 << 20));
+    private void measureGrape(int nodes, Path directory) throws IOException {
+        try (BenchCluster cluster = BenchCluster.ofNodes(nodes).start(directory)) {
+            if (nodes == 1) {
+                measureIdle(cluster);
+            }
+            try (GrapeStore store = new GrapeStore(cluster, corpus.set());
+                    StoreWorkload workload = new StoreWorkload(store, corpus, report)) {
+                workload.load(workload.names().getFirst(), corpus.rowCount());
+                store.finishIndexing();
+                measureSearches(workload, warmUpSearches);
+                // The APIs share most of the write path, so all of them run once before any is timed.
+                progress("Loading through each API");
+                for (String name : workload.names()) {
+                    store.clear();
+                    workload.load(name, Math.min(WARM_UP_ROWS, corpus.rowCount()));
+                }
+                for (String name : workload.names()) {
+                    store.clear();
+                    cluster.awaitQuiet();
+                    workload.measureLoad(name);
+                }
+            }
         }
     }
 
-    /**
-     * The result of a mixed search and write workload.
-     *
-     * @param searches open-loop search results
-     * @param points number of points written concurrently
-     */
-    private record MixedResult(Outcome searches, long points) {
-        double p99() {
-            return searches.percentileMs(99);
-        }
+    private void measureIdle(BenchCluster cluster) throws IOException {
+        cluster.awaitQuiet();
+        cluster.fetch(1, "/collections");
+        BenchCluster.pause(seconds);
+        Report idle = new Report("An empty node after one REST request")
+                .metadata("measured", 2 * seconds + " s, from " + seconds + " s after the request");
+        idle.row("idle node")
+                .lower("CPU % of a core", 1, cluster.cpuPercent(2 * seconds)[0])
+                .lower("resident MiB", 0, cluster.usage(1).residentBytes() / ProcStat.MIB);
+        publish(idle, "stores-idle");
+    }
 
-        double failed() {
-            return searches.failed();
+    private void measurePeer(Target target, @Nullable VectorStore store) {
+        if (store == null) {
+            report.metadata("left out: " + target, "not installed, or without support for this dataset's vectors");
+            return;
+        }
+        try (store;
+                StoreWorkload workload = new StoreWorkload(store, corpus, report)) {
+            workload.measureLoad(workload.names().getFirst());
+            measureSearches(workload, Math.ceilDiv(warmUpSearches, PEER_WARM_UP_DIVISOR));
         }
     }
 
-    private MixedResult searchDuringWrites(StoreWorkload workload, ToLongFunction<LongPredicate> writes) {
-        AtomicBoolean stop = new AtomicBoolean();
-        CompletableFuture<Long> writtenPoints =
-                CompletableFuture.supplyAsync(() -> writes.applyAsLong(first -> stop.get()), task -> {
-                    Thread thread = new Thread(task, "writes");
-                    thread.setDaemon(true);
-                    thread.start();
-                });
-        Outcome searches = workload.searchOpenLoop(settings.rate(), settings.seconds());
-        stop.set(true);
-        return new MixedResult(searches, writtenPoints.join());
+    private void measureSearches(StoreWorkload workload, int warmUp) {
+        progress("Searching");
+        workload.tune(targetRecall);
+        workload.measureSearches(warmUp, seconds);
+        workload.measureDuringWrites(seconds);
     }
 
-    private void printProgress(String line) {
-        progress.println(line);
-        progress.flush();
+    private static @Nullable Path findProgram(String name, @Nullable Path directory) {
+        if (directory != null) {
+            return directory.resolve(name);
+        }
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(entry -> Path.of(entry, name))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElse(null);
     }
 }

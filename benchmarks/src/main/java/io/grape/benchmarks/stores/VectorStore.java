@@ -1,55 +1,41 @@
 package io.grape.benchmarks.stores;
 
-import java.io.IOException;
+import io.grape.model.Point;
+import io.grape.model.Vector;
 import java.util.List;
+import java.util.Map;
 
-/**
- * A vector store under test, running as one or more local processes. Only {@link #connect} may be called
- * concurrently.
- */
+/** A database server under test, with one collection. One thread controls it, and its APIs are thread-safe. */
 interface VectorStore extends AutoCloseable {
-    /** Returns the name shown in the report. */
-    String name();
-
     /** Describes the settings that affect the results. */
     String settings();
 
-    /** Opens a new session. */
-    Session connect() throws IOException;
+    /** Returns the APIs to measure, by row name. The first one also loads the points and finds {@code ef}. */
+    Map<String, Api> apis();
 
-    /**
-     * Blocks until every point is indexed. Called once after the initial load.
-     *
-     * @return the {@link System#nanoTime} at which indexing finished
-     */
-    long finishIndexing() throws IOException;
+    /** Indexes the loaded points, and returns the seconds that this took. */
+    double finishIndexing();
 
-    /**
-     * Returns the {@code ef} values to try, in ascending order. The first that reaches the target recall is measured.
-     */
-    List<Integer> efValues();
+    /** Sets the size of the candidate list for later searches. */
+    void setEf(int ef);
 
-    /** Returns the resident memory of the store's processes, counting shared pages once. */
-    double residentBytes() throws IOException;
+    /** Returns the ids of the server's processes, without their descendants. */
+    List<Long> pids();
 
     @Override
-    void close() throws IOException;
+    void close();
 
-    /** A blocking connection to a store. Not thread-safe. */
-    interface Session extends AutoCloseable {
-        /** Upserts points with consecutive ids and returns once they are durable. */
-        void upsert(long firstId, float[][] vectors) throws IOException;
+    /** Blocking calls to a store. */
+    interface Api {
+        /** Upserts points with their payloads, and returns once they are durable. */
+        void upsert(List<Point> points);
 
-        /**
-         * Searches for the nearest points.
-         *
-         * @param ef candidate list size, one of {@link VectorStore#efValues}
-         * @param resultIds receives the ids, nearest first
-         * @return the number of results
-         */
-        int search(float[] query, int ef, int[] resultIds) throws IOException;
+        /** Returns the ids of the ten nearest points, after parsing and checking any payloads that the API can return. */
+        int[] search(float[] query);
+    }
 
-        @Override
-        void close() throws IOException;
+    /** Returns the only vector of a point. */
+    static float[] vectorOf(Point point) {
+        return ((Vector.Dense) point.vectors().values().iterator().next()).values();
     }
 }

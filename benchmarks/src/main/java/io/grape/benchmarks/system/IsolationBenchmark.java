@@ -1,80 +1,82 @@
 package io.grape.benchmarks.system;
 
-import io.grape.benchmarks.cluster.BackgroundTask;
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.ClosedLoop;
-import io.grape.benchmarks.cluster.OpenLoop;
+import io.grape.benchmarks.harness.BackgroundTask;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.ClusterBenchmark;
+import io.grape.benchmarks.harness.Datasets;
+import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.Outcome;
+import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.data.Corpus;
-import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GrapeClient;
-import io.grape.client.SearchOptions;
-import io.grape.model.schema.Metric;
+import io.grape.model.query.QueryRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntFunction;
+import java.util.Map;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** Measures one client's search latency on a single node while another client runs exact searches. */
-public final class IsolationBenchmark {
+/** Measures the effect of one client's long scans on another's searches. */
+@Command(
+        name = "isolation",
+        description = "Measures search latency on one node while another client runs exact searches.")
+public final class IsolationBenchmark extends ClusterBenchmark {
     private static final int BATCH_QUERIES = 64;
+    private static final int QUICK_ROWS = 256;
 
-    private IsolationBenchmark() {}
+    @Option(names = "--set", description = Datasets.NAMES)
+    private String datasetName = "glove-100";
 
-    /** Loads the dataset into a new node under {@code directory}, and runs each phase for {@code seconds}. */
-    public static Report run(VectorSet set, Path directory, double seconds) throws IOException {
-        Corpus corpus = Corpus.open(set);
-        Report report = new Report(
-                "Search latency beside exact searches",
-                List.of(
-                        Report.Column.lowerIsBetter("p50 ms", 3),
-                        Report.Column.lowerIsBetter("p99 ms", 3),
-                        Report.Column.higherIsBetter("exact queries/s", 1),
-                        Report.Column.lowerIsBetter("failed", 0)));
-        report.metadata("dataset", set.name() + ", " + set.rows() + " points");
-        var config = new BenchCluster.Config(1, 0, 0, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, "");
-        try (BenchCluster cluster = BenchCluster.start(directory, config);
-                GrapeClient client = cluster.connect();
-                GrapeClient other = cluster.connect(BenchCluster.TIMEOUT)) {
-            CollectionInfo collection = cluster.createCollection(
-                    client, "points", set.dimension(), set.isAngular() ? Metric.COSINE : Metric.EUCLIDEAN);
-            ClusterWorkload workload = new ClusterWorkload(cluster, client, collection, corpus);
-            workload.ingestAll();
-            workload.awaitIndexed();
-            ClosedLoop searches = new ClosedLoop(1, number -> workload.search(number, Consistency.LINEARIZABLE));
-            IntFunction<double[]> phase = batch -> measure(
-                    searches,
-                    other.on(collection),
-                    IntStream.range(0, batch).mapToObj(corpus::query).toArray(float[][]::new),
-                    seconds);
-            report.addRow("warm-up", phase.apply(1));
-            report.addRow("idle", phase.apply(0));
-            report.addRow("beside exact searches", phase.apply(1));
-            report.addRow("beside exact batches of " + BATCH_QUERIES, phase.apply(BATCH_QUERIES));
-        }
-        return report;
+    @Option(names = "--seconds", description = "Duration of each phase.")
+    private double seconds = 20;
+
+    @Mixin
+    private Datasets datasets;
+
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of("--set", "random-8", "--seconds", 0.2);
     }
 
-    private static double[] measure(ClosedLoop searches, CollectionClient other, float[][] batch, double seconds) {
-        AtomicLong exactQueries = new AtomicLong();
-        long startNs = System.nanoTime();
-        OpenLoop.Outcome outcome;
-        try (BackgroundTask scans = BackgroundTask.run("exact-searches", signal -> {
-            while (batch.length > 0 && !signal.isStopped()) {
-                exactQueries.addAndGet(
-                        other.searchBatch(batch, ClusterWorkload.K, SearchOptions.EXACT, Consistency.LINEARIZABLE)
-                                .size());
-            }
-        })) {
-            outcome = searches.run(seconds);
-            scans.throwIfFailed();
+    @Override
+    protected void measure(Path home) throws IOException {
+        Corpus corpus = Corpus.open(datasets.prepare(datasetName, common.isQuick() ? QUICK_ROWS : Integer.MAX_VALUE));
+        List<QueryRequest> exact = IntStream.range(0, BATCH_QUERIES)
+                .mapToObj(number -> Points.nearest(corpus.query(number)).exact(true))
+                .toList();
+        Report report = new Report("Search latency beside exact searches")
+                .metadata("dataset", datasetName + ", " + corpus.rowCount() + " points");
+        try (BenchCluster cluster = BenchCluster.ofNodes(1).start(home)) {
+            BenchCollection points = cluster.createCollection("points", corpus.set());
+            CollectionClient other = cluster.connect(config -> config.requestTimeout(BenchCluster.TIMEOUT))
+                    .on("points");
+            points.load(corpus.rowCount(), corpus::row);
+            cluster.awaitIndexed();
+            Load searches = Load.closed(1, number -> points.search(corpus.query(number)));
+            measurePhase(report.row("warm-up"), searches, other, exact.subList(0, 1));
+            addResults(report.row("idle"), searches.run(seconds), 0);
+            measurePhase(report.row("beside exact searches"), searches, other, exact.subList(0, 1));
+            measurePhase(report.row("beside exact batches of " + BATCH_QUERIES), searches, other, exact);
         }
-        double exactPerSecond = exactQueries.get() * 1e9 / (System.nanoTime() - startNs);
-        return new double[] {outcome.percentileMs(50), outcome.percentileMs(99), exactPerSecond, outcome.failed()};
+        publish(report, "isolation");
+    }
+
+    private void measurePhase(Report.Row row, Load searches, CollectionClient other, List<QueryRequest> batch) {
+        try (BackgroundTask<Outcome> scans =
+                Load.serial(_ -> other.queryBatch(batch)).start()) {
+            Outcome outcome = searches.run(seconds);
+            addResults(
+                    row, outcome, batch.size() * scans.finish().requireSuccess().responsesPerSecond());
+        }
+    }
+
+    private static void addResults(Report.Row row, Outcome searches, double exactPerSecond) {
+        searches.addLatencies(row).higher("exact queries/s", 1, exactPerSecond).lower("failed", 0, (double)
+                searches.failed());
     }
 }

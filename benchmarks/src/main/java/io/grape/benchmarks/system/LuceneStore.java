@@ -1,22 +1,23 @@
 package io.grape.benchmarks.system;
 
+import io.grape.benchmarks.harness.Points;
+import io.grape.model.Payloads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.lucene104.Lucene104Codec;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
 import org.apache.lucene.document.Document;
 import org.apache.lucene.document.Field;
 import org.apache.lucene.document.KnnFloatVectorField;
-import org.apache.lucene.document.NumericDocValuesField;
+import org.apache.lucene.document.StoredField;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
-import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.NumericDocValues;
-import org.apache.lucene.index.ReaderUtil;
+import org.apache.lucene.index.StoredFields;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.search.IndexSearcher;
@@ -38,7 +39,7 @@ final class LuceneStore implements AutoCloseable {
     private static final int BUFFER_MB = 256;
     private static final String VECTOR_FIELD = "v";
     private static final String ID_FIELD = "id";
-    private static final String NUMERIC_ID_FIELD = "n";
+    private static final String PAYLOAD_FIELD = "payload";
 
     private final Directory indexDirectory;
     private final IndexWriter writer;
@@ -65,8 +66,8 @@ final class LuceneStore implements AutoCloseable {
     void upsert(long id, float[] vector) throws IOException {
         String key = Long.toString(id);
         Document document = new Document();
-        document.add(new StringField(ID_FIELD, key, Field.Store.NO));
-        document.add(new NumericDocValuesField(NUMERIC_ID_FIELD, id));
+        document.add(new StringField(ID_FIELD, key, Field.Store.YES));
+        document.add(new StoredField(PAYLOAD_FIELD, Points.payload(id).toString()));
         document.add(new KnnFloatVectorField(VECTOR_FIELD, vector.clone(), similarity));
         writer.updateDocument(new Term(ID_FIELD, key), document);
     }
@@ -83,41 +84,18 @@ final class LuceneStore implements AutoCloseable {
         return newReader.leaves().size();
     }
 
-    private IndexSearcher requireSearcher() {
-        IndexSearcher current = searcher;
-        if (current == null) {
-            throw new IllegalStateException("index is not open");
-        }
-        return current;
-    }
-
-    /** Searches, resolves the hits to point ids and returns their number. */
-    int search(float[] query, int ef, int[] resultIds) throws IOException {
-        IndexSearcher current = requireSearcher();
-        ScoreDoc[] nearest =
-                current.search(new KnnFloatVectorQuery(VECTOR_FIELD, query, ef), resultIds.length).scoreDocs;
-        for (int i = 0; i < nearest.length; i++) {
-            LeafReaderContext leaf = current.getIndexReader()
-                    .leaves()
-                    .get(ReaderUtil.subIndex(
-                            nearest[i].doc, current.getIndexReader().leaves()));
-            NumericDocValues ids = leaf.reader().getNumericDocValues(NUMERIC_ID_FIELD);
-            int leafDoc = nearest[i].doc - leaf.docBase;
-            if (ids == null || !ids.advanceExact(leafDoc)) {
-                throw new IOException("document " + nearest[i].doc + " has no id doc value");
-            }
-            resultIds[i] = (int) ids.longValue();
-        }
-        return nearest.length;
-    }
-
-    /** Runs {@link #search} and discards the hits. Throws only unchecked exceptions, for use in an executor. */
-    void searchAndDiscard(float[] query, int ef) {
+    /** Returns the ids of the nearest points, after loading and checking their payloads. */
+    int[] search(float[] query, int ef) {
         try {
-            int count = search(query, ef, new int[10]);
-            if (count == 0) {
-                throw new IllegalStateException("search returned no results");
+            IndexSearcher current = Objects.requireNonNull(searcher, "the index is not open");
+            ScoreDoc[] nearest = current.search(new KnnFloatVectorQuery(VECTOR_FIELD, query, ef), Points.K).scoreDocs;
+            StoredFields fields = current.storedFields();
+            int[] ids = new int[nearest.length];
+            for (int i = 0; i < ids.length; i++) {
+                Document hit = fields.document(nearest[i].doc);
+                ids[i] = Points.checkedId(Long.parseLong(hit.get(ID_FIELD)), Payloads.parse(hit.get(PAYLOAD_FIELD)));
             }
+            return ids;
         } catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }

@@ -1,204 +1,135 @@
 package io.grape.benchmarks.system;
 
-import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Config;
-import io.grape.benchmarks.cluster.ClosedLoop;
-import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.report.MachineInfo;
+import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.BenchCollection;
+import io.grape.benchmarks.harness.ClusterBenchmark;
+import io.grape.benchmarks.harness.Datasets;
+import io.grape.benchmarks.harness.Fork;
+import io.grape.benchmarks.harness.Load;
+import io.grape.benchmarks.harness.Outcome;
+import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
-import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
-import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.WriteResult;
-import io.grape.model.schema.Metric;
-import io.grape.testbed.process.ChildJvm;
+import io.grape.client.Position;
 import io.grape.testbed.process.Directories;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** Measures ingest and search on three Grape replicas and compares them with Lucene in a single process. */
-public final class SystemBenchmark {
-    private static final List<String> LUCENE_HEAP = List.of("-Xms64m", "-Xmx2g");
-    private static final List<Integer> LUCENE_EF_VALUES = List.of(32, 64, 128);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration LUCENE_TIMEOUT = Duration.ofHours(1);
-    private static final List<Column> COLUMNS = List.of(
-            Column.higherIsBetter("points/s or searches/s", 0),
-            Column.lowerIsBetter("p50 ms", 2),
-            Column.lowerIsBetter("p99 ms", 2),
-            Column.lowerIsBetter("p99.9 ms", 2),
-            Column.lowerIsBetter("max ms", 1),
-            Column.lowerIsBetter("not answered", 0),
-            Column.higherIsBetter("recall@10", 3),
-            Column.lowerIsBetter("seconds", 1));
+/** Measures ingestion and search on three Grape replicas and compares them with Lucene in a single process. */
+@Command(name = "system", description = "Compares ingestion and search on three replicas with single-process Lucene.")
+public final class SystemBenchmark extends ClusterBenchmark {
+    private static final String RATE = "points/s or searches/s";
 
-    private final VectorSet set;
-    private final Settings settings;
-    private final PrintWriter progress;
+    @Option(names = "--set", split = ",", description = Datasets.NAMES)
+    private List<String> datasetNames = List.of("glove-100");
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param seconds duration of each workload
-     * @param inFlight concurrent searches, closed loop
-     * @param lucene whether to also measure Lucene
-     * @param tls whether nodes and clients use TLS
-     */
-    public record Settings(double seconds, int inFlight, boolean lucene, boolean tls) {}
+    @Option(names = "--rows", description = "Points to store.")
+    private int rows = 330_000;
 
-    private SystemBenchmark(VectorSet set, Settings settings, PrintWriter progress) {
-        this.set = set;
-        this.settings = settings;
-        this.progress = progress;
+    @Option(names = "--seconds", description = "Duration of each search measurement.")
+    private double seconds = 30;
+
+    @Option(names = "--in-flight", description = "Concurrent searches, closed loop.")
+    private int inFlight = 4;
+
+    @Option(names = "--no-peers", description = "Skip Lucene.")
+    private boolean noPeers;
+
+    @Option(names = "--tls", description = "Encrypt all connections between nodes and from clients.")
+    private boolean tls;
+
+    @Mixin
+    private Datasets datasets;
+
+    @Override
+    protected Map<String, Object> quickOptions() {
+        return Map.of("--set", List.of("random-8"), "--rows", 256, "--seconds", 0.1, "--in-flight", 2);
     }
 
-    /**
-     * Runs the benchmark.
-     *
-     * @param directory working directory on the disk under test; deleted afterwards
-     * @param set prepared dataset
-     * @throws IOException if a process fails
-     */
-    public static Report run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
-            throws IOException {
-        Path workDir = Directories.recreate(directory.toAbsolutePath());
-        try {
-            return new SystemBenchmark(set, settings, progress).measure(workDir);
-        } finally {
-            Directories.deleteRecursively(workDir);
+    @Override
+    protected void measure(Path home) throws IOException {
+        for (String name : datasetNames) {
+            VectorSet set = datasets.prepare(name, rows);
+            Report report = new Report(
+                            "End to end, " + name + ", " + set.rows() + " points, dimension " + set.dimension())
+                    .metadata("Grape", "3 processes on this machine, sync policy force, one group per node")
+                    .metadata("encryption", tls ? "TLS 1.3" : "none")
+                    .metadata("ingestion", "collection API, with payloads, acknowledged after fsync on a majority")
+                    .metadata("searches", "k 10 with payloads, " + inFlight + " in flight, closed loop, default ef");
+            if (!noPeers) {
+                measureLucene(set, Directories.recreate(home.resolve("lucene")), report);
+            }
+            try (BenchCluster cluster = BenchCluster.ofNodes(3).tls(tls).start(home)) {
+                measureGrape(cluster, Corpus.open(set), report);
+            }
+            publish(report, "system-" + name + (tls ? "-tls" : ""));
         }
     }
 
-    private Report measure(Path workDir) throws IOException {
-        Corpus corpus = Corpus.open(set);
-        Report report = new Report(
-                        "End to end, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
-                        COLUMNS)
-                .metadata(MachineInfo.describe(workDir))
-                .metadata(
-                        "Grape",
-                        "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
-                .metadata("encryption", settings.tls() ? "TLS 1.3" : "none")
-                .metadata("ingestion", "batches of 128 points, 32 in flight, acknowledged after fsync on a majority")
-                .metadata(
-                        "searches",
-                        "k " + ClusterWorkload.K + ", " + settings.inFlight() + " in flight, closed loop, "
-                                + settings.seconds() + " s each, default ef");
-        if (settings.lucene()) {
-            measureLucene(workDir, report);
-        }
-        try (BenchCluster cluster = BenchCluster.start(workDir.resolve("nodes"), Config.THREE_NODES, settings.tls());
-                GrapeClient client = cluster.connect(REQUEST_TIMEOUT)) {
-            CollectionInfo collection = cluster.createCollection(
-                    client, "points", set.dimension(), set.isAngular() ? Metric.COSINE : Metric.EUCLIDEAN);
-            ClusterWorkload workload = new ClusterWorkload(cluster, client, collection, corpus);
-            printProgress("Ingesting " + set.rows() + " points");
-            double seconds = workload.ingestAll();
-            addIngestRow(report, "Grape, ingestion, x3, force", set.rows() / seconds, seconds);
-            printProgress("Ingest took " + seconds + " s; waiting for indexing");
-            double indexingSeconds = workload.awaitIndexed();
-            addIngestRow(
-                    report,
-                    "Grape, ingestion including indexing",
-                    set.rows() / (seconds + indexingSeconds),
-                    seconds + indexingSeconds);
-            measureSearches(report, workload, client, collection);
-        }
-        return report;
-    }
+    private void measureGrape(BenchCluster cluster, Corpus corpus, Report report) {
+        BenchCollection points = cluster.createCollection("points", corpus.set());
+        int count = corpus.rowCount();
+        progress("Ingesting %,d points", count);
+        double loadSeconds = points.load(count, corpus::row);
+        addIngestion(report.row("Grape, ingestion, x3, force"), count, loadSeconds);
+        addIngestion(report.row("Grape, ingestion including indexing"), count, loadSeconds + cluster.awaitIndexed());
 
-    private void printProgress(String line) {
-        progress.println(line);
-        progress.flush();
-    }
-
-    private static void addIngestRow(Report report, String name, double perSecond, double seconds) {
-        double none = Double.NaN;
-        report.addRow(name, perSecond, none, none, none, none, none, none, seconds);
-    }
-
-    private void measureSearches(
-            Report report, ClusterWorkload workload, GrapeClient client, CollectionInfo collection) {
-        // Write one extra point to obtain a recent log position for at-least reads.
-        float[] vector = new float[set.dimension()];
-        vector[0] = 1;
-        WriteResult latestWrite = client.upsert(collection, new PointBatch(set.dimension()).add(set.rows(), vector));
+        Position latest =
+                points.api().upsert(Points.of(0, corpus.row(0))).positions().getFirst();
         Map<String, Consistency> levels = new LinkedHashMap<>();
         levels.put("linearizable", Consistency.LINEARIZABLE);
-        levels.put("at least a position", Consistency.atLeast(latestWrite.position()));
+        levels.put("at least a position", Consistency.atLeast(latest));
         levels.put("local", Consistency.LOCAL);
         levels.forEach((name, level) -> {
-            printProgress("Searching with consistency: " + name);
-            double recall = workload.recall(level);
-            ClosedLoop loop = new ClosedLoop(settings.inFlight(), number -> workload.search(number, level));
-            loop.run(settings.seconds() / 4); // warm-up
-            Outcome result = loop.run(settings.seconds());
-            double[] values = ClusterWorkload.rowValues(result);
-            report.addRow(
-                    "Grape, " + name,
-                    values[0],
-                    values[1],
-                    values[2],
-                    values[3],
-                    values[4],
-                    values[5],
-                    recall,
-                    result.seconds());
+            progress("Searching with consistency: %s", name);
+            Searches.measure(corpus, points.withConsistency(level)::search, inFlight, seconds)
+                    .addTo(report.row("Grape, " + name));
         });
     }
 
-    private void measureLucene(Path workDir, Report report) throws IOException {
-        printProgress("Running Lucene in a separate process");
-        List<String> arguments = new ArrayList<>(List.of(
-                set.name(),
-                Integer.toString(set.dimension()),
-                Integer.toString(set.rows()),
-                Integer.toString(set.queries()),
-                set.directory().toAbsolutePath().toString(),
-                workDir.resolve("lucene").toString(),
-                Double.toString(settings.seconds()),
-                Integer.toString(settings.inFlight()),
-                set.metric().name()));
-        LUCENE_EF_VALUES.forEach(ef -> arguments.add(Integer.toString(ef)));
-        try (ChildJvm child = ChildJvm.start(LuceneMain.class, LUCENE_HEAP, workDir.resolve("lucene.log"), arguments)) {
-            child.awaitExit(LUCENE_TIMEOUT);
-            for (String line : child.outputLines()) {
-                LuceneResult.parse(line).ifPresent(result -> {
-                    String name = "Lucene, one process, " + result.operation();
-                    if (result.operation().equals("ingest")) {
-                        report.metadata(
-                                "Lucene",
-                                "10.6, HNSW M 16, efConstruction 100, updates by id from one thread, one final commit, "
-                                        + (int) result.recallOrSegments() + " segments, heap 2 GiB");
-                        addIngestRow(
-                                report,
-                                "Lucene, ingestion, x1, one commit",
-                                result.perSecond(),
-                                set.rows() / result.perSecond());
-                        return;
-                    }
-                    report.addRow(
-                            name,
-                            result.perSecond(),
-                            result.p50Ms(),
-                            result.p99Ms(),
-                            result.p999Ms(),
-                            Double.NaN,
-                            (double) result.failed(),
-                            result.recallOrSegments(),
-                            settings.seconds());
-                });
-            }
+    private void measureLucene(VectorSet set, Path directory, Report report) throws IOException {
+        progress("Running Lucene in a separate process");
+        var task = LuceneRun.task(set, directory.resolve("index").toString(), inFlight, seconds);
+        LuceneRun run = Fork.call(task, List.of("-Xms64m", "-Xmx2g"), directory, Duration.ofHours(1));
+        report.metadata(
+                "Lucene",
+                "10.6, HNSW M 16, efConstruction 100, updates by id from one thread, one final commit, "
+                        + run.segments() + " segments, heap 2 GiB");
+        addIngestion(report.row("Lucene, ingestion, x1, one commit"), set.rows(), run.loadSeconds());
+        run.searchesByEf().forEach((ef, searches) -> searches.addTo(report.row("Lucene, one process, ef " + ef)));
+    }
+
+    private static void addIngestion(Report.Row row, int points, double elapsedSeconds) {
+        row.higher(RATE, 0, points / elapsedSeconds).lower("seconds", 1, elapsedSeconds);
+    }
+
+    /** The measurement of searches that both systems share. */
+    record Searches(double recall, Outcome outcome) implements Serializable {
+        static Searches measure(
+                Corpus corpus, Function<float[], CompletableFuture<int[]>> search, int inFlight, double seconds) {
+            double recall = corpus.recall(search.andThen(CompletableFuture::join));
+            Load load = Load.closed(inFlight, number -> search.apply(corpus.query(number)));
+            load.run(seconds / 4); // warm-up
+            return new Searches(recall, load.run(seconds));
+        }
+
+        void addTo(Report.Row row) {
+            outcome.addLatencies(row.higher(RATE, 0, outcome.responsesPerSecond()))
+                    .lower("not answered", 0, (double) outcome.failed())
+                    .higher("recall@10", 3, recall)
+                    .lower("seconds", 1, outcome.seconds());
         }
     }
 }

@@ -1,12 +1,13 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.benchmarks.vectors.data.Processes;
 import io.grape.benchmarks.vectors.driver.DriverMain;
 import io.grape.platform.JavaCommand;
+import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -81,7 +82,8 @@ final class Drivers {
         if (!isOnPath("g++")) {
             return skip("hnswlib", "g++ is not on the PATH");
         }
-        Processes.run(List.of(
+        Subprocess.run(
+                Duration.ofMinutes(10),
                 "g++",
                 "-O3",
                 "-march=native",
@@ -90,7 +92,7 @@ final class Drivers {
                 "-o",
                 binary.toString(),
                 source.toString(),
-                "-pthread"));
+                "-pthread");
         return List.of(binary.toString());
     }
 

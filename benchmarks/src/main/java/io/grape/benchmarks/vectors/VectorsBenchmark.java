@@ -1,55 +1,66 @@
 package io.grape.benchmarks.vectors;
 
+import io.grape.benchmarks.harness.BenchmarkCommand;
+import io.grape.benchmarks.harness.Datasets;
+import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.data.VectorSet;
-import io.grape.benchmarks.vectors.data.VectorSets;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** Implements {@code grape bench vectors}: prepares a dataset, builds the indexes and measures searches. */
-public final class VectorsBenchmark {
-    private VectorsBenchmark() {}
+/** Prepares datasets, builds the index of each library and measures its searches. */
+@Command(
+        name = "vectors",
+        description = "Compares Grape's index with Lucene, JVector, hnswlib and usearch at equal recall.")
+public final class VectorsBenchmark extends BenchmarkCommand {
 
-    /** The phases to run. */
-    public enum Phase {
-        /** Rebuilds every index and measures the build. */
+    @Option(
+            names = "--set",
+            split = ",",
+            description = "Datasets: glove-100, glove-100-dot, minilm-384, mnist-784, or the generated two-sites,"
+                    + " latent-DIMENSION, near-duplicates, drift, unequal-scales or zero-placeholders.")
+    private List<String> datasetNames = List.of("glove-100");
+
+    @Option(names = "--rows", description = "Maximum number of rows per dataset.")
+    private int maxRows = Integer.MAX_VALUE;
+
+    @Option(names = "--peers", split = ",", description = "Libraries to compare; unavailable ones are skipped.")
+    private List<String> peers = List.of("lucene", "jvector", "hnswlib", "usearch");
+
+    @Option(
+            names = "--phase",
+            description =
+                    "BUILD rebuilds every index; SEARCH uses existing ones; ALL builds missing ones and searches.")
+    private Phase phase = Phase.ALL;
+
+    @Mixin
+    private Datasets datasets;
+
+    private enum Phase {
         BUILD,
-        /** Searches the existing indexes. */
         SEARCH,
-        /** Builds any missing indexes, then searches. */
         ALL
     }
 
-    /**
-     * Benchmark parameters.
-     *
-     * @param set dataset name
-     * @param maxRows maximum number of rows to use
-     * @param baselines engines to compare Grape with
-     * @param home repository root, used to locate driver sources and downloaded data
-     * @param workDir directory for prepared datasets and indexes
-     */
-    public record Plan(
-            String set, int maxRows, List<String> baselines, Phase phase, Path home, Path workDir, boolean quick) {}
-
-    /**
-     * Runs the benchmark.
-     *
-     * @return the results, or empty if only the build phase was requested
-     * @throws IOException if files are missing or a driver fails
-     */
-    public static Optional<VectorsResult> run(Plan plan, PrintWriter out) throws IOException {
-        Files.createDirectories(plan.workDir());
-        VectorSet set =
-                VectorSets.prepare(plan.set(), plan.home().resolve("data/full"), plan.workDir(), plan.maxRows());
-        List<IndexEngine> engines = new Drivers(plan.home(), plan.workDir(), out).find(plan.baselines());
-        VectorsComparison comparison = new VectorsComparison(set, engines, out, plan.quick());
-        if (plan.phase() != Phase.SEARCH) {
-            comparison.build(plan.phase() == Phase.BUILD);
+    @Override
+    protected void run() throws IOException {
+        for (String name : datasetNames) {
+            VectorSet set = datasets.prepare(name, maxRows);
+            List<IndexEngine> engines = new Drivers(Datasets.CHECKOUT, datasets.workDirectory(), out()).find(peers);
+            VectorsComparison comparison = new VectorsComparison(set, engines, out(), common.isQuick());
+            if (phase != Phase.SEARCH) {
+                comparison.build(phase == Phase.BUILD);
+            }
+            if (phase != Phase.BUILD) {
+                VectorsResult result = comparison.search();
+                List<Report> reports = result.reports();
+                for (int i = 0; i < reports.size(); i++) {
+                    publish(reports.get(i), "vectors-" + result.name() + "-" + i);
+                }
+                publish(SearchScaling.measure(set, common.isQuick()), "vectors-" + result.name() + "-threads");
+            }
         }
-        return plan.phase() == Phase.BUILD ? Optional.empty() : Optional.of(comparison.search());
     }
 }

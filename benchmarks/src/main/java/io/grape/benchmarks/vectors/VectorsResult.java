@@ -1,10 +1,10 @@
 package io.grape.benchmarks.vectors;
 
+import io.grape.benchmarks.report.LineChart;
+import io.grape.benchmarks.report.LineChart.Axis;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.report.chart.Axis;
-import io.grape.benchmarks.report.chart.LineChart;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,30 +73,28 @@ public record VectorsResult(
             }
             report.addRow(engine.label(), values);
         });
-        report.addChart(new LineChart(
-                set.name() + ": throughput vs. recall, one thread",
-                Axis.linear("recall@10"),
-                Axis.logarithmic("queries per second"),
-                series(RecallCurve.Point::perSecond)));
-        report.addChart(new LineChart(
-                set.name() + ": p99 latency vs. recall",
-                Axis.linear("recall@10"),
-                Axis.logarithmic("p99, microseconds"),
-                series(RecallCurve.Point::p99Us)));
+        plot(
+                report.chart(
+                        set.name() + ": throughput vs. recall, one thread",
+                        Axis.linear("recall@10"),
+                        Axis.logarithmic("queries per second")),
+                RecallCurve.Point::perSecond);
+        plot(
+                report.chart(
+                        set.name() + ": p99 latency vs. recall",
+                        Axis.linear("recall@10"),
+                        Axis.logarithmic("p99, microseconds")),
+                RecallCurve.Point::p99Us);
         return report.metadata("vs. best baseline", "queries per CPU second relative to the fastest other engine")
                 .metadata("steady p99", "p99 of the per-query median latencies, which filters out system noise");
     }
 
-    /** Returns one series per engine, omitting points below the minimum plotted recall. */
-    private List<LineChart.Series> series(ToDoubleFunction<RecallCurve.Point> value) {
-        return curves.values().stream()
-                .map(curve -> new LineChart.Series(
-                        curve.label(),
-                        curve.points().stream()
-                                .filter(point -> point.recall() >= MIN_PLOTTED_RECALL)
-                                .map(point -> new LineChart.Point(point.recall(), value.applyAsDouble(point)))
-                                .toList()))
-                .toList();
+    /** Adds one line per engine, omitting points below the minimum plotted recall. */
+    private void plot(LineChart chart, ToDoubleFunction<RecallCurve.Point> value) {
+        curves.values()
+                .forEach(curve -> curve.points().stream()
+                        .filter(point -> point.recall() >= MIN_PLOTTED_RECALL)
+                        .forEach(point -> chart.add(curve.label(), point.recall(), value.applyAsDouble(point))));
     }
 
     /** Returns the queries per CPU second of the fastest baseline at a recall, or NaN if no baseline reaches it. */

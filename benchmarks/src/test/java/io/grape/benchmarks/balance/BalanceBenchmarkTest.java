@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class BalanceBenchmarkTest {
     @Test
     void deviationIsSymmetricAroundMean() {
-        assertThat(BalanceBenchmark.withDeviation(90, 90, 120)).containsExactly(20, 90, 90, 120);
-        assertThat(BalanceBenchmark.withDeviation(110, 110, 80)).containsExactly(20, 110, 110, 80);
+        assertThat(BalanceBenchmark.deviationPercent(90, 90, 120)).isEqualTo(20);
+        assertThat(BalanceBenchmark.deviationPercent(110, 110, 80)).isEqualTo(20);
     }
 }

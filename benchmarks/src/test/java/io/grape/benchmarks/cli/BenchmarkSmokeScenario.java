@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs each benchmark from the command line at the smallest size that still exercises the measured behavior. Timings
+ * Runs each benchmark once from the command line at the smallest size that still exercises the measured behavior. Timings
  * are not checked, because most runs disable C2.
  */
 @Tag("slow")
@@ -23,8 +23,7 @@ class BenchmarkSmokeScenario {
 
     @Test
     void scaleOutMigratesShardsWithoutDataLoss() throws Exception {
-        CommandResult result =
-                bench("scale-out --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
+        CommandResult result = bench("scale-out --quick --dir DIR");
 
         assertThat(result.tableValue("shard rebalance", "shards sealed")).isPositive();
         assertThat(result.output()).containsPattern("writes lost\\W+0 of [1-9]");
@@ -32,8 +31,7 @@ class BenchmarkSmokeScenario {
 
     @Test
     void failoverCoversEveryLeaderFaultAndCatchUp() throws Exception {
-        CommandResult result =
-                bench("failover --times 1 --groups 32 --idle-seconds 1.2 --entries 500 --partitions 1 --dir DIR");
+        CommandResult result = bench("failover --quick --groups 32 --idle-seconds 1.2 --dir DIR");
 
         assertThat(result.output()).contains("| leader killed", "| leader isolated", "| leader paused");
         assertThat(result.tableValue("missed 500 entries", "entries missed")).isPositive();
@@ -42,7 +40,7 @@ class BenchmarkSmokeScenario {
 
     @Test
     void systemReachesRecallAtEveryConsistencyLevel() throws Exception {
-        CommandResult result = bench("system --set random-8 --rows 256 --seconds 0.05 --dir DIR --work WORK");
+        CommandResult result = bench("system --quick --dir DIR --work WORK");
 
         for (String row : List.of("Grape, linearizable", "Grape, at least", "Grape, local", "Lucene, one process")) {
             assertThat(result.tableValue(row, "recall@10")).as(row).isGreaterThan(0.8);
@@ -51,12 +49,14 @@ class BenchmarkSmokeScenario {
 
     @Test
     void replicationCommitsEntriesInEveryLoadMode() throws Exception {
-        CommandResult result =
-                bench("replication --peers aeron-cluster,bare-store --policies force --sizes 512 --rates 100"
-                        + " --windows 4 --load-percent 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --dir DIR");
+        CommandResult result = bench("replication --quick --policies force --dir DIR");
 
-        for (String row :
-                List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster", "Bare storing log")) {
+        for (String row : List.of(
+                "Grape, force, 100/s",
+                "Grape, force, window 4",
+                "Grape without storage",
+                "Aeron Cluster",
+                "Bare storing log")) {
             assertThat(result.tableValue(row, "p50 us")).as(row).isPositive();
             assertThat(result.tableValue(row, "CPU us/entry")).as(row).isPositive();
         }
@@ -64,26 +64,23 @@ class BenchmarkSmokeScenario {
 
     @Test
     void pausedFollowerInstallsSnapshot() throws Exception {
-        CommandResult result =
-                bench("snapshot-install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
+        CommandResult result = bench("snapshot-install --quick --payload-bytes 16000 --dir DIR");
 
         assertThat(result.output()).containsPattern("snapshot\\W+[1-9][0-9.]* MiB in");
     }
 
     @Test
     void balanceReportsLoadPerNode() throws Exception {
-        CommandResult result = bench("balance --nodes 3 --seconds 0.2 --dir DIR");
+        CommandResult result = bench("balance --quick --dir DIR");
 
         assertThat(result.tableValue("500 writes/s: journal", "node 3")).isPositive();
     }
 
     @Test
-    void ingestMeasuresOneNodeAndThree() throws Exception {
-        CommandResult result = bench("ingest --points 1000 --dimension 8 --rounds 1 --dir DIR");
+    void searchUnderIngestWritesPoints() throws Exception {
+        CommandResult result = bench(C2_JVM_OPTIONS, "search-under-ingest --quick --work WORK");
 
-        for (String row : List.of("one node", "3 nodes")) {
-            assertThat(result.tableValue(row, "points/s")).as(row).isPositive();
-        }
+        assertThat(result.tableValue("during ingest", "points/s")).isPositive();
     }
 
     @Test
@@ -112,12 +109,19 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
-    void storesReachesRecall() throws Exception {
-        CommandResult result = bench("stores --no-peers --set random-8 --rows 256 --seconds 0.2 --dir DIR --work WORK");
+    void storesMeasuresEveryApi() throws Exception {
+        CommandResult result = bench("stores --quick --no-peers --dir DIR --work WORK");
 
-        assertThat(result.tableValue("Grape", "recall@10")).isGreaterThan(0.8);
-        assertThat(result.tableValue("Grape, one node, gRPC", "recall@10")).isGreaterThan(0.8);
-        assertThat(result.tableValue("Grape, one node, REST", "recall@10")).isGreaterThan(0.8);
+        for (String api :
+                List.of("one node", "one node, callbacks", "one node, gRPC", "one node, REST", "3 replicas")) {
+            assertThat(result.tableValue("Grape, " + api, "recall@10")).as(api).isGreaterThan(0.9);
+            for (String column : List.of("p50 us", "server CPU us", "searches/s", "points/s")) {
+                assertThat(result.tableValue("Grape, " + api, column))
+                        .as("%s: %s", api, column)
+                        .isPositive();
+            }
+        }
+        assertThat(result.tableValue("idle node", "resident MiB")).isPositive();
     }
 
     @Test
@@ -133,8 +137,7 @@ class BenchmarkSmokeScenario {
 
     @Test
     void memoryReportsAllocationRate() throws Exception {
-        CommandResult result = bench("memory --minutes 0.02 --warm-up 0.005 --points 100 --writes 50 --searches 10"
-                + " --idle-seconds 0.1 --dir DIR");
+        CommandResult result = bench("memory --quick --dir DIR");
 
         assertThat(result.tableValue("node 3", "allocated KiB/s")).isPositive();
     }
@@ -168,8 +171,8 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
-    void allSkipsExcludedBenchmarks() throws Exception {
-        List<String> excluded = AllCommand.argumentsByBenchmark(true).keySet().stream()
+    void allRunsOnlyIngestWhenTheOthersAreExcluded() throws Exception {
+        List<String> excluded = AllCommand.benchmarkNames().stream()
                 .filter(name -> !name.equals("ingest"))
                 .toList();
 
@@ -177,6 +180,8 @@ class BenchmarkSmokeScenario {
 
         assertThat(result.output()).containsOnlyOnce("# bench ");
         assertThat(result.tableValue("ingest", "failed")).isZero();
+        assertThat(result.tableValue("one node", "points/s")).isPositive();
+        assertThat(result.tableValue("3 nodes", "points/s")).isPositive();
     }
 
     private CommandResult bench(String arguments) throws Exception {

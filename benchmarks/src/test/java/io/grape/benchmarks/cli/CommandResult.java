@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import io.grape.benchmarks.report.compare.Comparison;
 import io.grape.cli.GrapeCli;
 import io.grape.platform.JavaCommand;
-import io.grape.testbed.process.ChildJvm;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,11 +41,6 @@ record CommandResult(int exitCode, String output, Path reportDirectory) {
                 .directory(REPOSITORY_ROOT.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        // Pass the coverage agent on to child JVMs. If an option is repeated, JaCoCo uses the last value.
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("-javaagent:") && flag.contains("jacoco"))
-                .forEach(agent -> builder.environment()
-                        .put("JAVA_TOOL_OPTIONS", "\"" + agent + ",includes=io/grape/benchmarks/**\""));
         Process process = builder.start();
         try {
             boolean exited = process.waitFor(TIMEOUT);
@@ -55,7 +48,7 @@ record CommandResult(int exitCode, String output, Path reportDirectory) {
             assertThat(exited).as("%s", output).isTrue();
             return new CommandResult(process.exitValue(), output, reportDirectory);
         } finally {
-            ChildJvm.terminate(process, Duration.ofMinutes(1));
+            process.destroy();
         }
     }
 

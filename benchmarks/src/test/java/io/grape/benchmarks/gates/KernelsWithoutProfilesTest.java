@@ -3,7 +3,7 @@ package io.grape.benchmarks.gates;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.grape.testbed.process.ChildJvm;
+import io.grape.testbed.process.Subprocess;
 import io.grape.vectors.graph.simd.BinaryDotProduct;
 import io.grape.vectors.graph.simd.CentroidKernel;
 import io.grape.vectors.graph.simd.HadamardKernel;
@@ -35,11 +35,11 @@ class KernelsWithoutProfilesTest {
     @Test
     void everySimdLoopCompilesToAllocationFreeCode(@TempDir Path directory) throws IOException {
         List<String> options = List.of("-XX:-UseTypeProfile");
-        try (ChildJvm jvm =
-                ChildJvm.start(Child.class, options, directory.resolve("log"), List.of(directory.toString()))) {
-            jvm.awaitExit(Duration.ofMinutes(5));
+        try (Subprocess jvm =
+                Subprocess.startJava(Child.class, options, directory.resolve("log"), List.of(directory.toString()))) {
+            String output = jvm.awaitExit(Duration.ofMinutes(5));
 
-            assertThat(jvm.outputLines()).anyMatch(line -> line.endsWith("allocation-free: PanamaKernel"));
+            assertThat(output.lines().toList()).anyMatch(line -> line.endsWith("allocation-free: PanamaKernel"));
         }
     }
 

@@ -11,8 +11,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,27 +24,16 @@ class ReferenceSystemsTest {
     Path directory;
 
     @Test
-    void bareLogAcknowledgesEntriesInOrderAndWritesThemOnEveryMember() throws Exception {
+    void bareLogAcknowledgesEntriesAndWritesThemInOrderOnEveryMember() throws Exception {
         List<String> ports = FreePorts.find(3).stream().map(String::valueOf).toList();
         List<FutureTask<Path>> members = List.of(start(0, ports), start(1, ports), start(2, ports));
-        List<Long> committed = new ArrayList<>();
-        try (LogClient client = new BareLogClient(ports.getFirst(), new LogClient.CommitListener() {
-            @Override
-            public void onCommit(long correlationId) {
-                committed.add(correlationId);
-            }
-
-            @Override
-            public void onFailure(long correlationId, String reason) {
-                throw new AssertionError(reason);
-            }
-        })) {
+        List<CompletableFuture<?>> commits;
+        try (LogClient client = new BareLogClient(ports.getFirst())) {
             client.setEntryBytes(ENTRY_BYTES);
-            client.offer(7);
-            client.offer(9);
+            commits = List.of(client.append(7), client.append(9));
         }
 
-        assertThat(committed).containsExactly(7L, 9L);
+        assertThat(commits).allSatisfy(commit -> assertThat(commit).isCompleted());
         for (FutureTask<Path> member : members) {
             try (InputStream log = Files.newInputStream(member.get())) {
                 assertThat(log.readNBytes(ENTRY_BYTES)).isEqualTo(entry(7).array());

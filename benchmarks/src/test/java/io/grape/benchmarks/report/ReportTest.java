@@ -3,14 +3,14 @@ package io.grape.benchmarks.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.benchmarks.report.chart.Axis;
-import io.grape.benchmarks.report.chart.LineChart;
+import io.grape.benchmarks.report.LineChart.Axis;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,13 +62,29 @@ class ReportTest {
     }
 
     @Test
-    void chartsAreNumbered(@TempDir Path directory) throws IOException {
-        report.addChart(new LineChart("a", Axis.linear("x"), Axis.linear("y"), List.of()));
-        report.addChart(new LineChart("b", Axis.linear("x"), Axis.linear("y"), List.of()));
+    void valuesDefineTheirColumns() {
+        Report named = new Report("Named");
+        named.row("a").higher("rate", 0, 5);
+        named.round("b").lower("ms", 1, 1);
+        named.round("b").lower("ms", 1, 3);
+        StringWriter text = new StringWriter();
+        named.print(new PrintWriter(text));
+
+        assertThat(text.toString()).contains("| | rate | ms |", "| a | 5 | - |", "| b | - | 2.0 (1.0-3.0) |");
+    }
+
+    /** Needs an installed font, which the quick suite does not require. */
+    @Test
+    @Tag("slow")
+    void chartsAreNumberedAndOmitWhatCannotBeDrawn(@TempDir Path directory) throws IOException {
+        report.chart("a", Axis.linear("x"), Axis.linear("y")).add("ours", 1, 0);
+        LineChart logarithmic = report.chart("b", Axis.logarithmic("x"), Axis.logarithmic("y"));
+        List.of(0.0, Double.NaN, 10.0, 1000.0).forEach(value -> logarithmic.add("ours", value, value));
+        report.chart("empty", Axis.linear("x"), Axis.linear("y"));
 
         assertThat(report.writeCharts(directory, "ways"))
                 .containsExactly(directory.resolve("ways-0.svg"), directory.resolve("ways-1.svg"))
-                .allSatisfy(file -> assertThat(file).isNotEmptyFile());
+                .allSatisfy(file -> assertThat(file).content().contains("<svg").doesNotContain("NaN"));
     }
 
     @Test

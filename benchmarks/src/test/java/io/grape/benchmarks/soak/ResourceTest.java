@@ -1,7 +1,6 @@
 package io.grape.benchmarks.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
@@ -9,19 +8,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ResourceTest {
-    private static List<ResourceSample> heapSamples(int count, IntToDoubleFunction heapMib) {
-        return IntStream.range(0, count)
-                .mapToObj(i -> new ResourceSample(i, heapMib.applyAsDouble(i), 0, 30, 40, 500, 4, 100))
-                .toList();
+    private static List<Double> heapSamples(int count, IntToDoubleFunction heapMib) {
+        return IntStream.range(0, count).mapToObj(heapMib::applyAsDouble).toList();
     }
 
     @Test
     void warmUpFollowedByFluctuationIsStable() {
-        List<ResourceSample> samples = heapSamples(40, i -> i < 10 ? i * 8 : 80 + i % 3 * 4);
+        List<Double> samples = heapSamples(40, i -> i < 10 ? i * 8 : 80 + i % 3 * 4);
         assertThat(Resource.HEAP_MIB.evaluate(samples).isStable()).isTrue();
-        assertThat(Resource.values())
-                .allSatisfy(resource ->
-                        assertThat(resource.evaluate(samples).isStable()).isTrue());
     }
 
     @Test
@@ -34,16 +28,7 @@ class ResourceTest {
     }
 
     @Test
-    void describesRuleAndRejectsTooFewSamples() {
+    void describesRule() {
         assertThat(Resource.describeRule()).contains("first quarter", "8 (heap after GC, MiB)", "1 (sessions)");
-        assertThatThrownBy(() -> new SoakBenchmark.Settings(1, 7, 100, 10)).hasMessageContaining("at least 8 samples");
-    }
-
-    @Test
-    void parsesProcStatusFields() {
-        assertThat(NodeProbe.statusField("Name:\tjava\nRssAnon:\t  2048 kB\nThreads:\t31\n", "RssAnon"))
-                .isEqualTo(2048);
-        assertThatThrownBy(() -> NodeProbe.statusField("Name:\tjava\n", "Threads"))
-                .hasMessageContaining("Threads");
     }
 }

@@ -17,20 +17,9 @@ class LuceneStoreTest {
             store.upsert(7, new float[] {1_000, 0});
             store.commit();
             store.open();
-            int[] found = new int[2];
-
-            int count = store.search(new float[] {1_000, 0}, 16, found);
-
-            assertThat(count).isEqualTo(2);
-            assertThat(found).containsExactly(7, 49);
+            assertThat(store.search(new float[] {1_000, 0}, 16))
+                    .startsWith(7, 49)
+                    .doesNotHaveDuplicates();
         }
-    }
-
-    @Test
-    void resultRoundTripsThroughText() {
-        LuceneResult line = new LuceneResult("ef 64", 1_234.5, 0.25, 1.5, 3, 2, 0.97);
-
-        assertThat(LuceneResult.parse(line.format())).contains(line);
-        assertThat(LuceneResult.parse("unrelated log line")).isEmpty();
     }
 }

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
 import io.grape.client.session.AeronNetwork;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.SessionConfig;
+import io.grape.model.Point;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.EmbeddedGrape;
 import io.grape.node.config.NodeConfigFile;
@@ -159,12 +160,11 @@ class ContainerScenario {
 
     private static void writeAndRead(GrapeClient client, CollectionInfo points, int count) {
         long[] ids = LongStream.range(0, count).toArray();
-        PointBatch batch = new PointBatch(points.dimension());
-        for (long id : ids) {
-            batch.add(id, new float[points.dimension()]);
-        }
-        assertThat(client.upsert(points, batch).changed()).isEqualTo(count);
-        assertThat(client.get(points, ids, true, Consistency.LINEARIZABLE).points())
+        List<Point> batch = LongStream.of(ids)
+                .mapToObj(id -> Point.of(id, new float[points.dimension()]))
+                .toList();
+        assertThat(client.on(points).upsert(batch).changed()).isEqualTo(count);
+        assertThat(client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
                 .hasSize(count);
     }
 }

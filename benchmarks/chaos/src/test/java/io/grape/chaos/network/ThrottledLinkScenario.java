@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.model.Point;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.DiskMode;
 import io.grape.testbed.FaultyCluster;
@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,11 +80,10 @@ class ThrottledLinkScenario {
         float[] vector = new float[DIMENSION];
         Arrays.fill(vector, 1);
         for (int first = 0; first < POINTS; first += BATCH_SIZE) {
-            PointBatch batch = new PointBatch(DIMENSION);
-            for (int id = first; id < first + BATCH_SIZE; id++) {
-                batch.add(id, vector);
-            }
-            client.upsert(collection, batch);
+            client.on(collection)
+                    .upsert(IntStream.range(first, first + BATCH_SIZE)
+                            .mapToObj(id -> Point.of(id, vector))
+                            .toList());
         }
     }
 }

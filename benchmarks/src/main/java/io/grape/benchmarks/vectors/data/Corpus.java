@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.nio.file.Files;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** An open dataset: base vectors, queries and ground-truth neighbours. Thread-safe. */
 public final class Corpus {
@@ -47,6 +49,13 @@ public final class Corpus {
         return set.rows();
     }
 
+    /** Returns a copy of the row with the given number, wrapping around after the last. */
+    public float[] row(long number) {
+        float[] vector = new float[set.dimension()];
+        rows.read((int) (number % set.rows()), vector);
+        return vector;
+    }
+
     /** Copies a row. */
     public void read(int row, float[] target) {
         rows.read(row, target);
@@ -74,5 +83,17 @@ public final class Corpus {
             }
         }
         return hits;
+    }
+
+    /** Returns the mean recall@10 of a search, which maps a query to row numbers and is called from several threads. */
+    public double recall(Function<float[], int[]> search) {
+        int hits = IntStream.range(0, queries.length)
+                .parallel()
+                .map(query -> {
+                    int[] found = search.apply(queries[query]);
+                    return countHits(query, found, found.length);
+                })
+                .sum();
+        return (double) hits / (VectorSet.GROUND_TRUTH_K * queries.length);
     }
 }

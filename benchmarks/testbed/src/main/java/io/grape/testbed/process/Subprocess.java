@@ -1,16 +1,49 @@
 package io.grape.testbed.process;
 
+import io.grape.cli.demo.cluster.ShutdownHook;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Runs short-lived external commands and captures their output. */
-public final class Subprocess {
+/** An external process that writes its output to a file. It is stopped on {@link #close} or when this JVM shuts down. */
+public final class Subprocess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-    private Subprocess() {}
+    private final String name;
+    private final Process process;
+    private final Path log;
+    private final ShutdownHook hook;
+
+    private Subprocess(String name, Process process, Path log) {
+        this.name = name;
+        this.process = process;
+        this.log = log;
+        this.hook = ShutdownHook.add("stop-subprocess", process::destroyForcibly);
+    }
+
+    /** Starts a command whose standard output and error go to {@code log}. */
+    public static Subprocess start(List<String> command, Path log) throws IOException {
+        Files.createDirectories(log.toAbsolutePath().getParent());
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        return new Subprocess(String.join(" ", command).replaceAll(" -cp \\S+", ""), process, log);
+    }
+
+    /** Starts a JVM with this JVM's flags and class path, and the given additional options. */
+    public static Subprocess startJava(Class<?> main, List<String> options, Path log, List<?> arguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(JavaCommand.of(main.getName(), options));
+        arguments.forEach(argument -> command.add(argument.toString()));
+        return start(command, log);
+    }
 
     /**
      * Runs a command to completion and returns its output.
@@ -23,26 +56,64 @@ public final class Subprocess {
 
     /** Like {@link #run(String...)}, with another timeout. */
     public static String run(Duration timeout, String... command) throws IOException {
-        // Redirect to a file, because reading a pipe to EOF could block beyond the timeout.
-        Path outputFile = Files.createTempFile("grape-program", ".log");
-        try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(outputFile.toFile())
-                    .start();
-            boolean exited = process.waitFor(timeout);
-            process.destroyForcibly();
-            String text = new String(Files.readAllBytes(outputFile), StandardCharsets.UTF_8);
-            if (!exited || process.exitValue() != 0) {
-                throw new IOException(
-                        String.join(" ", command) + (exited ? " failed: " : " timed out: ") + text.strip());
+        Path log = Files.createTempFile("grape-program", ".log");
+        try (Subprocess process = start(List.of(command), log)) {
+            return process.awaitExit(timeout);
+        } finally {
+            Files.delete(log);
+        }
+    }
+
+    /** Returns the process id. */
+    public long pid() {
+        return process.pid();
+    }
+
+    /** Waits until a server has printed a text. Otherwise stops it and throws an exception that includes its output. */
+    public Subprocess awaitOutput(String text) throws IOException {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        while (!output().contains(text)) {
+            if (exitsWithin(Duration.ofMillis(20)) || System.nanoTime() - deadlineNs > 0) {
+                close();
+                throw new IOException(name + " did not start: " + output().strip());
             }
-            return text;
+        }
+        return this;
+    }
+
+    /**
+     * Waits for the process to exit and returns its output.
+     *
+     * @throws IOException on timeout or a non-zero exit code; the message includes the output
+     */
+    public String awaitExit(Duration timeout) throws IOException {
+        boolean exited = exitsWithin(timeout);
+        if (!exited || process.exitValue() != 0) {
+            throw new IOException(name + (exited ? " failed: " : " timed out: ") + output().strip());
+        }
+        return output();
+    }
+
+    private String output() throws IOException {
+        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+    }
+
+    private boolean exitsWithin(Duration timeout) {
+        try {
+            return process.waitFor(timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for " + command[0], e);
-        } finally {
-            Files.delete(outputFile);
+            return false;
         }
+    }
+
+    /** Sends SIGTERM, followed by SIGKILL after 20 seconds. */
+    @Override
+    public void close() {
+        process.destroy();
+        if (!exitsWithin(STOP_TIMEOUT)) {
+            process.destroyForcibly();
+        }
+        hook.close();
     }
 }

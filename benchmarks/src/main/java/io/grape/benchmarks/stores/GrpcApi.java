@@ -1,0 +1,62 @@
+package io.grape.benchmarks.stores;
+
+import com.google.common.util.concurrent.Futures;
+import io.grape.benchmarks.harness.Points;
+import io.grape.model.Point;
+import io.qdrant.client.PointIdFactory;
+import io.qdrant.client.QdrantClient;
+import io.qdrant.client.QdrantGrpcClient;
+import io.qdrant.client.QueryFactory;
+import io.qdrant.client.ValueFactory;
+import io.qdrant.client.VectorsFactory;
+import io.qdrant.client.WithPayloadSelectorFactory;
+import io.qdrant.client.grpc.Points.PointStruct;
+import io.qdrant.client.grpc.Points.QueryPoints;
+import java.net.URI;
+import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Calls Grape's gRPC API through Qdrant's Java client. */
+final class GrpcApi implements VectorStore.Api, AutoCloseable {
+    private final QdrantClient client;
+
+    GrpcApi(URI url) {
+        client = new QdrantClient(
+                QdrantGrpcClient.newBuilder(url.getHost(), url.getPort(), false).build());
+    }
+
+    @Override
+    public void upsert(List<Point> points) {
+        List<PointStruct> messages = points.stream().map(GrpcApi::message).toList();
+        Futures.getUnchecked(client.upsertAsync(GrapeStore.COLLECTION, messages));
+    }
+
+    private static PointStruct message(Point point) {
+        ObjectNode payload = point.payload();
+        return PointStruct.newBuilder()
+                .setId(PointIdFactory.id(point.id().number()))
+                .setVectors(VectorsFactory.vectors(VectorStore.vectorOf(point)))
+                .putPayload("title", ValueFactory.value(payload.get("title").asString()))
+                .putPayload("year", ValueFactory.value(payload.get("year").asLong()))
+                .build();
+    }
+
+    @Override
+    public int[] search(float[] query) {
+        QueryPoints request = QueryPoints.newBuilder()
+                .setCollectionName(GrapeStore.COLLECTION)
+                .setQuery(QueryFactory.nearest(query))
+                .setLimit(Points.K)
+                .setWithPayload(WithPayloadSelectorFactory.enable(true))
+                .build();
+        return Futures.getUnchecked(client.queryAsync(request)).stream()
+                .mapToInt(hit -> Points.checkedId(
+                        hit.getId().getNum(), hit.getPayloadOrThrow("title").getStringValue()))
+                .toArray();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
