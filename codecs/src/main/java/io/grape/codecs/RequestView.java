@@ -9,6 +9,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.platform.HotPath;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.sbe.MessageDecoderFlyweight;
 
@@ -16,7 +17,7 @@ import org.agrona.sbe.MessageDecoderFlyweight;
  * A flyweight that reads the {@linkplain RequestField common fields} of any request.
  *
  * <p>The frame must have passed {@link FrameValidator}. As in the generated decoders, an absent field reads as its
- * SBE null value. Does not allocate. Not thread-safe.
+ * SBE null value. Only {@link #detach} allocates. Not thread-safe.
  */
 public final class RequestView {
     /** The {@link #groupId} of a request that leaves the choice of group to the server. */
@@ -28,6 +29,7 @@ public final class RequestView {
     private int offset;
     private int length;
     private int version;
+    private boolean isDetached;
     private int blockLength;
     private ErrorCode rejectionCode = ErrorCode.OK;
     private String rejectionMessage = "";
@@ -46,7 +48,19 @@ public final class RequestView {
         this.version = header.version();
         this.blockLength = header.blockLength();
         this.rejectionCode = ErrorCode.OK;
+        this.isDetached = false;
         return true;
+    }
+
+    /** Points this view at a heap copy of its frame, unless it already has one, and returns the copy. */
+    public MutableDirectBuffer detach() {
+        if (!isDetached) {
+            byte[] frame = new byte[length];
+            buffer.getBytes(offset, frame);
+            tryWrap(new UnsafeBuffer(frame), 0, length);
+            isDetached = true;
+        }
+        return (MutableDirectBuffer) buffer;
     }
 
     /** Points the operation's generated decoder at the start of this request and returns it. */

@@ -2,6 +2,7 @@ package io.grape.model;
 
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -96,8 +97,13 @@ public final class Parsers {
 
     /** Parses a document, or throws {@link ModelException#malformed}. Empty input gives a missing node. */
     public JsonNode parse(byte[] bytes) {
+        return parse(bytes, 0, bytes.length, Parsers::readValue);
+    }
+
+    /** Parses a document like {@link #parse(byte[])}, with another reader than {@link #readValue}. */
+    public JsonNode parse(byte[] bytes, int offset, int length, Function<JsonParser, JsonNode> reader) {
         try {
-            return readDocument(bytes);
+            return readDocument(open(bytes, offset, length), reader);
         } catch (RuntimeException cause) {
             // Not only JacksonException: the JDK's number classes reject some corrupt input first.
             throw ModelException.malformed("invalid " + factory.getFormatName() + ": "
@@ -111,11 +117,16 @@ public final class Parsers {
     }
 
     JsonNode readDocument(byte[] bytes) {
-        try (JsonParser parser = open(bytes, 0, bytes.length)) {
+        return readDocument(open(bytes, 0, bytes.length), Parsers::readValue);
+    }
+
+    /** Reads a whole document and closes the parser; throws {@link JacksonException} if it is invalid. */
+    public static JsonNode readDocument(JsonParser parser, Function<JsonParser, JsonNode> reader) {
+        try (parser) {
             if (parser.nextToken() == null) {
                 return MissingNode.getInstance();
             }
-            JsonNode tree = readValue(parser);
+            JsonNode tree = reader.apply(parser);
             requireEnd(parser);
             return tree;
         }

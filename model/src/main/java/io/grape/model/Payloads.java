@@ -73,6 +73,16 @@ public final class Payloads {
         throw notAnObject();
     }
 
+    /** Returns a payload that parses its valid stored form on first use. The array must not be modified. */
+    public static ObjectNode lazy(byte[] json) {
+        return json.length == 0 ? empty() : new LazyPayload(json);
+    }
+
+    /** Returns the stored form of a {@link #lazy} payload that has not been used, otherwise null. */
+    public static byte @Nullable [] unparsed(ObjectNode payload) {
+        return payload instanceof LazyPayload lazy ? lazy.unparsed() : null;
+    }
+
     /** Checks that bytes can be stored unchanged: one object in UTF-8, without repeated keys, that passes {@link #check}. */
     public static void checkText(byte[] json) {
         try {

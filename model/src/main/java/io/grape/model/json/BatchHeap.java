@@ -2,6 +2,7 @@ package io.grape.model.json;
 
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
+import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import tools.jackson.core.JsonParser;
@@ -31,6 +32,19 @@ public final class BatchHeap {
     private final long limitBytes;
     private long bytes;
 
+    /** The result of {@code readBinaryValue} is not the length of every chunked string. */
+    private final OutputStream counter = new OutputStream() {
+        @Override
+        public void write(int b) {
+            bytes += 2;
+        }
+
+        @Override
+        public void write(byte[] chunk, int offset, int length) {
+            bytes += 2L * length;
+        }
+    };
+
     private BatchHeap(long limitBytes) {
         this.limitBytes = limitBytes;
     }
@@ -41,8 +55,13 @@ public final class BatchHeap {
      * @throws ModelException if the body or a payload in it does not parse
      */
     public static long estimate(byte[] body, long limitBytes) {
+        return estimate(body, 0, body.length, limitBytes);
+    }
+
+    /** Estimates a body within a larger array, like {@link #estimate(byte[], long)}. */
+    public static long estimate(byte[] frame, int offset, int length, long limitBytes) {
         BatchHeap heap = new BatchHeap(limitBytes);
-        try (JsonParser parser = Trees.CBOR_PARSERS.open(body, 0, body.length)) {
+        try (JsonParser parser = Trees.CBOR_PARSERS.open(frame, offset, length)) {
             heap.addTokens(parser, false);
         } catch (RuntimeException cause) {
             throw ModelException.malformed("the operations do not parse: " + cause.getMessage());
@@ -58,7 +77,7 @@ public final class BatchHeap {
                 case PROPERTY_NAME ->
                     bytes += MEMBER_BYTES + parser.currentName().length();
                 case VALUE_STRING -> addString(parser, isPayload);
-                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> addNumber(parser.getNumberValue());
+                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> addNumber(parser);
                 case VALUE_EMBEDDED_OBJECT -> addBinary(parser);
                 default -> {}
             }
@@ -77,25 +96,28 @@ public final class BatchHeap {
         }
     }
 
-    private void addNumber(Number number) {
-        Number digits = number instanceof BigDecimal decimal ? decimal.unscaledValue() : number;
-        if (digits instanceof BigInteger big) {
-            Checks.range("number of bits in a number", big.bitLength(), 0, MAX_NUMBER_BITS);
-            bytes += CONTAINER_BYTES + big.bitLength() / Byte.SIZE;
+    private void addNumber(JsonParser parser) {
+        JsonParser.NumberType type = parser.getNumberType();
+        if (type == JsonParser.NumberType.BIG_INTEGER || type == JsonParser.NumberType.BIG_DECIMAL) {
+            Number number = parser.getNumberValue();
+            BigInteger digits = number instanceof BigDecimal decimal ? decimal.unscaledValue() : (BigInteger) number;
+            Checks.range("number of bits in a number", digits.bitLength(), 0, MAX_NUMBER_BITS);
+            bytes += CONTAINER_BYTES + digits.bitLength() / Byte.SIZE;
         }
         // Jackson shares the nodes of single digits.
-        boolean isShared = number instanceof Integer value && value >= 0 && value <= 9;
+        boolean isShared = type == JsonParser.NumberType.INT && parser.getIntValue() >= 0 && parser.getIntValue() <= 9;
         bytes += isShared ? 0 : NUMBER_BYTES;
     }
 
+    /** Counts a byte string twice: as it is read, and as the components of a vector or the stored form of a payload. */
     private void addBinary(JsonParser parser) {
-        if (parser.getEmbeddedObject() instanceof byte[] packed) {
-            // The bytes, and then the components of a vector or the stored form of a payload.
+        if (!isIn(parser, "payload", "payloads") || isNamedVector(parser)) {
+            bytes += STRING_BYTES;
+            parser.readBinaryValue(counter);
+        } else if (parser.getEmbeddedObject() instanceof byte[] packed) {
             bytes += STRING_BYTES + 2L * packed.length;
-            if (isIn(parser, "payload", "payloads") && !isNamedVector(parser)) {
-                try (JsonParser payload = Trees.JSON_PARSERS.open(packed, 0, packed.length)) {
-                    addTokens(payload, true);
-                }
+            try (JsonParser payload = Trees.JSON_PARSERS.open(packed, 0, packed.length)) {
+                addTokens(payload, true);
             }
         }
     }

@@ -167,7 +167,7 @@ public final class Input {
     }
     /** Returns this payload. */
     public ObjectNode payload() {
-        byte[] packed = Packed.bytes(node);
+        byte[] packed = PackedPayload.bytes(node);
         return packed != null ? Payloads.parse(packed) : object();
     }
     /** Returns the error for a value that is not {@code what}. */

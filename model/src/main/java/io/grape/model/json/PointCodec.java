@@ -37,10 +37,11 @@ public final class PointCodec {
     /** Encodes one vector. */
     public static JsonNode encodeVector(Vector vector) {
         return switch (vector) {
-            case Vector.Dense dense -> Packed.of(dense.values());
+            case Vector.Dense dense -> new PackedArray.Components(dense.values());
             case Vector.Sparse sparse ->
-                Trees.object("indices", Packed.of(sparse.indices())).set("values", Packed.of(sparse.values()));
-            case Vector.Multi multi -> Trees.array(Arrays.asList(multi.rows()), Packed::of);
+                Trees.object("indices", new PackedArray.Indices(sparse.indices()))
+                        .set("values", new PackedArray.Components(sparse.values()));
+            case Vector.Multi multi -> Trees.array(Arrays.asList(multi.rows()), PackedArray.Components::new);
             case Vector.Text text -> {
                 ObjectNode tree = Trees.object().put("text", text.text()).put("model", BM25_MODEL);
                 yield text.options().equals(Bm25.DEFAULT)
@@ -70,7 +71,7 @@ public final class PointCodec {
     /** Encodes {@code {id, vector, payload}}. */
     public static ObjectNode encodePoint(Point point) {
         ObjectNode tree = Trees.object("id", encodeId(point.id())).set("vector", encodeVectors(point.vectors()));
-        return point.payload().isEmpty() ? tree : tree.set("payload", Packed.of(point.payload()));
+        return point.payload().isEmpty() ? tree : tree.set("payload", PackedPayload.of(point.payload()));
     }
     /** Decodes {@code {id, vector, payload}}. */
     public static Point decodePoint(JsonNode tree) {
@@ -125,13 +126,16 @@ public final class PointCodec {
             return Vector.sparse(indices(in.get("indices")), floats(in.get("values")));
         }
         JsonNode first = in.node().path(0);
-        if (first.isArray() || first.isBinary() || first.isPojo()) {
+        if (first.isArray() || first.isBinary()) {
             return Vector.multi(in.list(PointCodec::floats).toArray(float[][]::new));
         }
         return Vector.dense(floats(in));
     }
 
     private static float[] floats(Input in) {
+        if (in.node() instanceof PackedArray.Components components) {
+            return components.array();
+        }
         ByteBuffer packed = packed(in);
         float[] values = new float
                 [packed != null ? packed.remaining() / Float.BYTES : in.node().size()];
@@ -147,6 +151,9 @@ public final class PointCodec {
     }
 
     private static int[] indices(Input in) {
+        if (in.node() instanceof PackedArray.Indices packedIndices) {
+            return packedIndices.array();
+        }
         ByteBuffer packed = packed(in);
         if (packed == null) {
             return in.list(PointCodec::index).stream()
@@ -164,7 +171,7 @@ public final class PointCodec {
     }
 
     private static @Nullable ByteBuffer packed(Input in) {
-        byte[] bytes = Packed.bytes(in.node());
+        byte[] bytes = in.node().isBinary() ? in.node().binaryValue() : null;
         in.require(bytes == null || bytes.length % Integer.BYTES == 0, "a whole number of 4-byte elements");
         return bytes == null ? null : ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }

@@ -33,8 +33,8 @@ public final class ResultCodec {
     /** Encodes a retrieved or scrolled point, which has neither version nor score. */
     public static ObjectNode encodeRecord(Hit hit, PayloadSelector withPayload, VectorSelector withVectors) {
         ObjectNode tree = Trees.object("id", PointCodec.encodeId(hit.id()));
-        if (!hit.payload().isEmpty() || !withPayload.equals(PayloadSelector.NONE)) {
-            tree.set("payload", Packed.of(hit.payload()));
+        if (!withPayload.equals(PayloadSelector.NONE) || !hit.payload().isEmpty()) {
+            tree.set("payload", PackedPayload.of(hit.payload()));
         }
         if (!hit.vectors().isEmpty() || !withVectors.equals(VectorSelector.NONE)) {
             tree.set("vector", PointCodec.encodeVectors(hit.vectors()));

@@ -2,14 +2,17 @@ package io.grape.model.json;
 
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -25,6 +28,8 @@ public final class Trees {
 
     private static final ObjectMapper JSON = new JsonMapper();
     private static final ObjectMapper CBOR = new CBORMapper();
+    private static final ObjectWriter RESPONSES =
+            JSON.writer().with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).withAttribute(PackedPayload.VERBATIM, true);
 
     static final Parsers JSON_PARSERS = Parsers.json();
     static final Parsers CBOR_PARSERS = Parsers.cbor(MAX_CBOR_TOKENS);
@@ -60,13 +65,17 @@ public final class Trees {
     public static byte[] toCbor(JsonNode tree) {
         return write(CBOR, tree);
     }
-    /** Reads CBOR. */
+    /** Reads a request in CBOR with a {@link RequestReader}. */
     public static JsonNode fromCbor(byte[] bytes) {
-        return CBOR_PARSERS.parse(bytes);
+        return CBOR_PARSERS.parse(bytes, 0, bytes.length, RequestReader::read);
     }
     /** Writes JSON text. */
     public static String toJson(JsonNode tree) {
         return new String(write(JSON, tree), StandardCharsets.UTF_8);
+    }
+    /** Streams UTF-8 JSON, in which stored payloads keep their white space, and closes the stream. */
+    public static void writeJson(JsonNode tree, OutputStream out) {
+        RESPONSES.writeValue(out, tree);
     }
     /** Reads JSON text. */
     public static JsonNode fromJson(String json) {
@@ -85,11 +94,23 @@ public final class Trees {
         return value == null ? object : object.set(name, scalar(value));
     }
 
+    static void writeCbor(JsonNode tree, OutputStream out) {
+        try {
+            CBOR.writeValue(out, tree);
+        } catch (JacksonException cause) {
+            throw cannotEncode(cause);
+        }
+    }
+
     private static byte[] write(ObjectMapper mapper, JsonNode tree) {
         try {
             return mapper.writeValueAsBytes(tree);
         } catch (JacksonException cause) {
-            throw ModelException.malformed("the value cannot be encoded: " + cause.getOriginalMessage());
+            throw cannotEncode(cause);
         }
+    }
+
+    private static ModelException cannotEncode(JacksonException cause) {
+        return ModelException.malformed("the value cannot be encoded: " + cause.getOriginalMessage());
     }
 }

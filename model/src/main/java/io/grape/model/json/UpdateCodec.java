@@ -48,11 +48,11 @@ public final class UpdateCodec {
                 Trees.object(
                         "set_payload",
                         Trees.putIfPresent(putSelector(body, set), "key", set.key())
-                                .set("payload", Packed.of(set.payload())));
+                                .set("payload", PackedPayload.of(set.payload())));
             case Update.OverwritePayload overwrite ->
                 Trees.object(
                         "overwrite_payload",
-                        putSelector(body, overwrite).set("payload", Packed.of(overwrite.payload())));
+                        putSelector(body, overwrite).set("payload", PackedPayload.of(overwrite.payload())));
             case Update.DeletePayload delete ->
                 Trees.object(
                         "delete_payload",

@@ -83,13 +83,18 @@ public final class UpdateRequests {
     private static Update operation(Input tagged) {
         // Decoding comes first, so that the checks can rely on the types.
         Update update = UpdateCodec.update(tagged);
+        checkNothingIgnored(tagged);
+        return update;
+    }
+
+    /** Rejects the members that were ignored in decoding an operation. */
+    public static void checkNothingIgnored(Input tagged) {
         OPERATIONS.forEach((operation, members) -> {
             if (tagged.has(operation)) {
                 checkMembers(tagged, List.of(operation), PARAMETERS);
                 checkBody(tagged.get(operation), members);
             }
         });
-        return update;
     }
 
     private static void checkBody(Input body, List<String> members) {

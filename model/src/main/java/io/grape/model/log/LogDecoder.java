@@ -3,6 +3,7 @@ package io.grape.model.log;
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
 import io.grape.model.json.Input;
+import io.grape.model.json.RequestReader;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
@@ -26,7 +27,16 @@ public final class LogDecoder {
 
     /** Decodes the CBOR body of an {@code Update} entry. */
     public static List<Update> updates(byte[] body) {
-        return Input.of(CBOR.parse(body)).list(UpdateFormat::update);
+        return updates(body, 0, body.length);
+    }
+
+    static List<Update> updates(byte[] bytes, int offset, int length) {
+        return updates(CBOR.parse(bytes, offset, length, RequestReader::read));
+    }
+
+    /** Decodes the parsed body of an {@code Update} entry. */
+    public static List<Update> updates(JsonNode body) {
+        return Input.of(body).list(UpdateFormat::update);
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */

@@ -7,6 +7,7 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.json.Input;
+import io.grape.model.json.PackedArray;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -68,6 +69,9 @@ final class PointFormat {
     }
 
     private static float[] floats(Input in) {
+        if (in.node() instanceof PackedArray.Components components) {
+            return components.array();
+        }
         ByteBuffer packed = packed(in);
         float[] values = new float
                 [packed != null ? packed.remaining() / Float.BYTES : in.node().size()];
@@ -83,6 +87,9 @@ final class PointFormat {
     }
 
     private static int[] indices(Input in) {
+        if (in.node() instanceof PackedArray.Indices packedIndices) {
+            return packedIndices.array();
+        }
         ByteBuffer packed = packed(in);
         if (packed == null) {
             return in.list(PointFormat::index).stream()

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Hit} on its way through the coordinator. The payload is parsed only if the hit survives the merge.
+ * A {@link Hit} on its way through the coordinator. The payload is parsed only if the caller reads it.
  *
  * @param id the point's id
  * @param version version of the point's last write
@@ -41,7 +41,7 @@ public record StageHit(
     public Hit toHit(VectorSelector selector) {
         Map<String, Vector> selected = new HashMap<>(vectors);
         selected.keySet().removeIf(name -> !selector.includes(name));
-        return new Hit(id, version, score, Payloads.parse(payload), selected, orderValue);
+        return new Hit(id, version, score, Payloads.lazy(payload), selected, orderValue);
     }
 
     /** Returns the approximate size in memory. */

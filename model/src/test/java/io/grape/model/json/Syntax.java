@@ -10,12 +10,14 @@ import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -65,9 +67,12 @@ record Syntax<T>(Function<JsonNode, T> decoder, Function<T, JsonNode> encoder) {
     private static void checkLogRoundTrip(Object value) {
         switch (value) {
             case Filter filter -> checkLogRoundTrip(Update.delete(Selector.where(filter)));
-            case Update update ->
-                assertThat(LogDecoder.updates(UpdateBatches.join(List.of(UpdateBatches.encode(update)))))
-                        .containsExactly(update);
+            case Update update -> {
+                byte[] body = new byte[(int) UpdateBatches.maxSize(update)];
+                int length = UpdateBatches.write(List.of(update), new UnsafeBuffer(body), 0);
+                assertThat(length).isLessThanOrEqualTo(body.length);
+                assertThat(LogDecoder.updates(Arrays.copyOf(body, length))).containsExactly(update);
+            }
             case CollectionSchema schema ->
                 assertThat(LogDecoder.schema(CatalogCodec.encodeSchema(schema))).isEqualTo(schema);
             default -> {}

@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.agrona.collections.Long2LongCounterMap;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,9 +55,7 @@ final class AdmissionQueue {
         volatile @Nullable ErrorCode verdict;
 
         WaitingWrite(RequestView original, HostedGroup group) {
-            byte[] frame = new byte[original.length()];
-            original.buffer().getBytes(original.offset(), frame);
-            request.tryWrap(new UnsafeBuffer(frame), 0, frame.length);
+            request.tryWrap(original.detach(), 0, original.length());
             this.group = group;
         }
     }

@@ -7,7 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
-import io.grape.model.log.LogDecoder;
+import io.grape.model.log.UpdateReader;
 import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
 import java.util.BitSet;
@@ -21,6 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class UpdateHandler implements WriteHandler {
     private final UpdateDecoder decoder = new UpdateDecoder();
+    private final UpdateReader reader = new UpdateReader();
 
     @Override
     public boolean isSliced() {
@@ -52,13 +53,10 @@ final class UpdateHandler implements WriteHandler {
         }
         StorageAllowance allowance =
                 StorageAllowance.measure(state, collection, request.length(), limits.maxInFlightBytes());
-        UnsafeBuffer frame = new UnsafeBuffer(new byte[request.length()]);
-        frame.putBytes(0, request.buffer(), request.offset(), request.length());
         new UpdateEncoder()
-                .wrap(frame, MessageHeaderEncoder.ENCODED_LENGTH)
+                .wrap(request.detach(), MessageHeaderEncoder.ENCODED_LENGTH)
                 .storageLimit(allowance.limit())
                 .isDiskLimit(allowance.isDiskLimit() ? BooleanType.TRUE : BooleanType.FALSE);
-        request.tryWrap(frame, 0, frame.capacity());
         return ErrorCode.OK;
     }
 
@@ -80,11 +78,11 @@ final class UpdateHandler implements WriteHandler {
             outcome.finishRejected(ErrorCode.STALE_CATALOG);
             return;
         }
-        byte[] body = new byte[decoder.operationsLength()];
-        decoder.getOperations(body, 0, body.length);
+        UnsafeBuffer body = new UnsafeBuffer();
+        decoder.wrapOperations(body);
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(LogDecoder.updates(body), collection.schema(), state.featureVersion());
+            batch = new CompiledBatch(reader.read(body), collection.schema(), state.featureVersion());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;

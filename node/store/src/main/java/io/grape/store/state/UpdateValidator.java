@@ -6,7 +6,9 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.TextAnalysis;
 import io.grape.model.json.BatchHeap;
+import io.grape.model.json.Input;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.json.UpdateRequests;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Update;
@@ -16,6 +18,9 @@ import io.grape.store.text.TextAnalyzer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.agrona.concurrent.UnsafeBuffer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Decides whether the operations of an {@code Update} may enter the log. New rules belong here: they bind every client,
@@ -47,16 +52,18 @@ public final class UpdateValidator {
         }
         UpdateDecoder decoder = request.decode(new UpdateDecoder());
         decoder.skipShards();
-        byte[] body = new byte[decoder.operationsLength()];
-        decoder.getOperations(body, 0, body.length);
+        UnsafeBuffer body = new UnsafeBuffer();
+        decoder.wrapOperations(body);
+        byte[] frame = Objects.requireNonNull(body.byteArray(), "UpdateHandler.validate copies the frame to the heap");
 
         // Half of the heap is divided among this thread and the groups.
         long shareBytes = Math.max(BatchHeap.MIN_SHARE_BYTES, heapBytes / 2 / (replicas + 1));
-        long decodedBytes = BatchHeap.estimate(body, shareBytes);
+        long decodedBytes = BatchHeap.estimate(frame, body.wrapAdjustment(), body.capacity(), shareBytes);
         checkHeap(decodedBytes, shareBytes);
-        // The request syntax may be stricter than the log's, but the rules must see what apply will see.
-        UpdateBatches.decode(body);
-        List<Update> operations = LogDecoder.updates(body);
+        JsonNode tree = UpdateBatches.parse(frame, body.wrapAdjustment(), body.capacity());
+        // The rules must see what apply will see.
+        List<Update> operations = LogDecoder.updates(tree);
+        tree.forEach(operation -> UpdateRequests.checkNothingIgnored(Input.of(operation)));
         checkHeap(decodedBytes + UpdateCost.check(operations), shareBytes);
         checkFilters(operations, collection.schema());
         DamageCheck.check(operations, collection, state);

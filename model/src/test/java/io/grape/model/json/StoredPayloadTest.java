@@ -1,0 +1,50 @@
+package io.grape.model.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.VectorSelector;
+import java.io.ByteArrayOutputStream;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
+
+class StoredPayloadTest {
+    /** Has surrogate pairs at every alignment with the generator's buffers. */
+    private static final String TEXT = "{\"a\":\n1, \"b\": \"" + "é🍇".repeat(9000) + "\"}";
+
+    private final ObjectNode payload = Payloads.lazy(TEXT.getBytes(UTF_8));
+    private final ObjectNode record = ResultCodec.encodeRecord(
+            new Hit(PointId.of(1), 1, 1, payload, Map.of(), null), PayloadSelector.ALL, VectorSelector.NONE);
+
+    @Test
+    void responseHoldsTheStoredTextWithoutParsingIt() {
+        assertThat(response()).isEqualTo("{\"id\":1,\"payload\":" + TEXT + "}");
+        assertThat(Payloads.unparsed(payload)).isNotNull();
+    }
+
+    @Test
+    void otherOutputStaysOnOneLine() {
+        assertThat(Trees.toJson(record)).doesNotContain("\n");
+    }
+
+    @Test
+    void behavesLikeAParsedPayload() {
+        assertThat(Payloads.parse(TEXT)).isEqualTo(payload).hasSameHashCodeAs(payload);
+        assertThat(payload).isEqualTo(payload.deepCopy());
+
+        payload.put("c", 2).remove("b");
+
+        assertThat(response()).isEqualTo("{\"id\":1,\"payload\":{\"a\":1,\"c\":2}}");
+    }
+
+    private String response() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Trees.writeJson(record, out);
+        return out.toString(UTF_8);
+    }
+}
