@@ -1,6 +1,5 @@
 package io.grape.model.json;
 
-import tools.jackson.core.io.NumberInput;
 import io.grape.model.Parsers;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.io.NumberInput;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -170,7 +170,8 @@ public final class RequestReader {
             return parser.getDoubleValue();
         }
         // Unlike getDoubleValue, this creates no string.
-        return NumberInput.parseDouble(parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength(), true);
+        return NumberInput.parseDouble(
+                parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength(), true);
     }
 
     private PackedArray leadingIndices() {

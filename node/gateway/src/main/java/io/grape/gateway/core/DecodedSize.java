@@ -1,5 +1,6 @@
 package io.grape.gateway.core;
 
+import io.grape.model.json.PackedArray;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
@@ -21,7 +22,7 @@ public final class DecodedSize {
     }
 
     private static long of(String name, JsonNode node) {
-        if (COMPACT.contains(name) || (node.isArray() && VECTORS.contains(name))) {
+        if (node instanceof PackedArray || COMPACT.contains(name) || (node.isArray() && VECTORS.contains(name))) {
             return 0;
         }
         if (node.isString()) {

@@ -1,7 +1,5 @@
 package io.grape.gateway.grpc;
 
-import com.google.common.primitives.Floats;
-import com.google.common.primitives.Ints;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.query.DistanceMatrix;
@@ -122,17 +120,28 @@ final class PointMessages {
         return output.build();
     }
 
+    /** Adds one component at a time, because {@code addAllData} takes them boxed. */
+    private static Points.DenseVector dense(float[] components) {
+        Points.DenseVector.Builder message = Points.DenseVector.newBuilder();
+        for (float component : components) {
+            message.addData(component);
+        }
+        return message.build();
+    }
+
     private static Points.VectorOutput vector(Vector vector) {
         Points.VectorOutput.Builder output = Points.VectorOutput.newBuilder();
         switch (vector) {
-            case Vector.Dense dense -> output.getDenseBuilder().addAllData(Floats.asList(dense.values()));
-            case Vector.Sparse sparse ->
-                output.getSparseBuilder()
-                        .addAllIndices(Ints.asList(sparse.indices()))
-                        .addAllValues(Floats.asList(sparse.values()));
+            case Vector.Dense dense -> output.setDense(dense(dense.values()));
+            case Vector.Sparse sparse -> {
+                Points.SparseVector.Builder message = output.getSparseBuilder();
+                for (int i = 0; i < sparse.indices().length; i++) {
+                    message.addIndices(sparse.indices()[i]).addValues(sparse.values()[i]);
+                }
+            }
             case Vector.Multi multi -> {
                 for (float[] row : multi.rows()) {
-                    output.getMultiDenseBuilder().addVectorsBuilder().addAllData(Floats.asList(row));
+                    output.getMultiDenseBuilder().addVectors(dense(row));
                 }
             }
             case Vector.Text _ -> throw new IllegalArgumentException("text is stored as a sparse vector");

@@ -47,8 +47,7 @@ final class RequestScanner {
             if (field != null && field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 int length = in.readRawVarint32();
                 in.skipRawBytes(length);
-                // Vectors stay packed.
-                bytes += field.getType() == FieldDescriptor.Type.INT64 ? (long) length * HEAP_PER_SCALAR : 0;
+                bytes += (long) length * heapPerPackedByte(field);
             } else if (field == null || wireType != field.getLiteType().getWireType()) {
                 throw ModelException.badRequest(
                         type.getName() + " has the unknown field " + WireFormat.getTagFieldNumber(tag)
@@ -63,6 +62,15 @@ final class RequestScanner {
             }
         }
         return bytes;
+    }
+
+    /** One byte can be a whole integer. Only the elements of vectors stay primitive. */
+    private static int heapPerPackedByte(FieldDescriptor field) {
+        return switch (field.getType()) {
+            case FLOAT -> field.getName().equals("weights") ? HEAP_PER_SCALAR / Float.BYTES : 0;
+            case UINT32 -> Integer.BYTES;
+            default -> HEAP_PER_SCALAR;
+        };
     }
 
     /** @param seen indexes of the fields that have a value; the first field of a oneof stands for all of them */

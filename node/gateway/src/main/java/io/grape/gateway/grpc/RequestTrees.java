@@ -1,103 +1,108 @@
 package io.grape.gateway.grpc;
 
-import com.google.common.primitives.Floats;
-import com.google.common.primitives.Ints;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.Timestamp;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
+import io.grape.model.json.PackedArray;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
-import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.qdrant.client.grpc.Points;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.function.LongConsumer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts a request message to the equivalent REST body, so that both protocols share one decoder with its defaults
- * and validation. The conversion follows the descriptors, which means that no field can be overlooked.
+ * and validation. The conversion follows the descriptors, which means that no field can be overlooked. Thread-safe.
  */
-final class RequestTrees {
+public final class RequestTrees {
     /** The range of {@code google.protobuf.Timestamp}. */
     private static final Instant MIN_TIME = Instant.parse("0001-01-01T00:00:00Z");
 
     private static final Instant MAX_TIME = Instant.parse("9999-12-31T23:59:59Z");
 
-    /** The types from Qdrant that occur in Grape's own requests, which have no generated classes. */
-    private static final Map<Descriptor, Message> GENERATED = Map.of(
-            Value.getDescriptor(), Value.getDefaultInstance(),
-            Points.PointsSelector.getDescriptor(), Points.PointsSelector.getDefaultInstance(),
-            Points.PointsUpdateOperation.getDescriptor(), Points.PointsUpdateOperation.getDefaultInstance());
+    private static final Descriptors.OneofDescriptor VALUE_KIND =
+            Value.getDescriptor().getRealOneofs().getFirst();
+    private static final Descriptors.OneofDescriptor VECTOR_KIND =
+            Points.Vector.getDescriptor().getRealOneofs().getFirst();
 
     private RequestTrees() {}
 
-    /** Returns the tree; throws {@link ModelException} if the message has no REST equivalent. */
-    static JsonNode of(Message message) {
-        return switch (message) {
-            case DynamicMessage dynamic
-            when GENERATED.containsKey(dynamic.getDescriptorForType()) -> of(generated(dynamic));
-            case Value value -> Values.toJson(value);
-            case Timestamp time -> timestamp(time);
-            case Points.DenseVector dense -> PointCodec.encodeVector(Vector.dense(Floats.toArray(dense.getDataList())));
-            case Points.SparseVector sparse -> sparse(sparse.getIndicesList(), sparse.getValuesList());
-            case Points.Vector vector -> vector(vector);
-            case Points.Image _, Points.InferenceObject _ ->
+    /**
+     * Parses a serialized request to its tree.
+     *
+     * @param isWrite whether to reject the repeated and unset parts that a read may have
+     * @param admission receives the estimated heap use in bytes before the memory is allocated; may block or throw
+     * @throws ModelException if the bytes are not such a message, or it has no REST equivalent
+     */
+    public static JsonNode parse(byte[] bytes, Descriptor type, boolean isWrite, LongConsumer admission) {
+        try {
+            admission.accept(RequestScanner.heapBytes(bytes, type, isWrite));
+            RequestMessage request = RequestMessage.parse(bytes, type);
+            if (isWrite) {
+                WriteMessages.check(request);
+            }
+            return of(request);
+        } catch (IOException ex) {
+            throw ModelException.malformed("the request is not a " + type.getFullName() + ": " + ex.getMessage());
+        }
+    }
+
+    private static JsonNode of(RequestMessage message) {
+        return switch (message.type().getName()) {
+            case "Value" -> {
+                FieldDescriptor kind = message.variant(VALUE_KIND);
+                yield kind == null || kind.getNumber() == Value.NULL_VALUE_FIELD_NUMBER
+                        ? NullNode.getInstance()
+                        : field(message, kind);
+            }
+            case "Timestamp" -> timestamp((Long) message.get("seconds"), (Integer) message.get("nanos"));
+            case "Vector" -> {
+                FieldDescriptor kind = message.variant(VECTOR_KIND);
+                yield kind == null ? deprecatedVector(message) : field(message, kind);
+            }
+            case "Image", "InferenceObject" ->
                 throw ModelException.badRequest(
                         "images and objects cannot be embedded on the server; compute the vector in the client");
-            case Points.SearchPoints search
-            when search.hasSparseIndices() ->
-                object(search).set("vector", sparse(search.getSparseIndices().getDataList(), search.getVectorList()));
-            case Points.SearchPointGroups search
-            when search.hasSparseIndices() ->
-                object(search).set("vector", sparse(search.getSparseIndices().getDataList(), search.getVectorList()));
+            case "SearchPoints", "SearchPointGroups" -> {
+                ObjectNode search = object(message);
+                JsonNode indices = search.remove("sparse_indices");
+                yield indices == null ? search : search.set("vector", sparse(indices, search.get("vector")));
+            }
             // REST tells a datetime range from a numeric one by its bounds, so it needs at least one.
-            case Common.DatetimeRange range
-            when range.getSerializedSize() == 0 -> Trees.object("gte", Trees.scalar(MIN_TIME));
-            case Collections.PayloadIndexParams params -> {
-                FieldDescriptor variant = variant(params);
-                yield ((ObjectNode) field(params, variant))
+            case "DatetimeRange" -> message.isEmpty() ? Trees.object("gte", Trees.scalar(MIN_TIME)) : object(message);
+            case "PayloadIndexParams" -> {
+                FieldDescriptor variant = variant(message);
+                yield ((ObjectNode) field(message, variant))
                         .put("type", variant.getName().replace("_index_params", ""));
             }
-            case Collections.StemmingAlgorithm stemmer ->
-                ((ObjectNode) field(stemmer, variant(stemmer)))
-                        .put("type", stemmer.hasSnowball() ? "snowball" : "none");
-            case Collections.KeywordPrefixParams _ -> Trees.scalar(true);
-            case Collections.Disabled _ -> Trees.scalar("Disabled");
+            case "StemmingAlgorithm" ->
+                ((ObjectNode) field(message, variant(message)))
+                        .put("type", message.has(message.field("snowball")) ? "snowball" : "none");
+            case "KeywordPrefixParams" -> Trees.scalar(true);
+            case "Disabled" -> Trees.scalar("Disabled");
             default -> unionOrObject(message);
         };
     }
 
-    private static Message generated(DynamicMessage dynamic) {
-        try {
-            return Objects.requireNonNull(GENERATED.get(dynamic.getDescriptorForType()))
-                    .getParserForType()
-                    .parseFrom(dynamic.toByteString());
-        } catch (InvalidProtocolBufferException ex) {
-            throw new IllegalStateException("a parsed message cannot be parsed again", ex);
-        }
-    }
-
-    private static JsonNode unionOrObject(Message message) {
-        Descriptor type = message.getDescriptorForType();
-        boolean isUnion =
-                !type.getFields().isEmpty() && type.getFields().getFirst().getRealContainingOneof() != null;
-        if (isUnion || RestNames.isWrapper(type)) {
+    private static JsonNode unionOrObject(RequestMessage message) {
+        List<FieldDescriptor> fields = message.type().getFields();
+        boolean isUnion = !fields.isEmpty() && fields.getFirst().getRealContainingOneof() != null;
+        if (isUnion || RestNames.isWrapper(message.type())) {
             FieldDescriptor variant = variant(message);
             if (RestNames.member(variant).untagged()) {
                 return field(message, variant);
@@ -107,23 +112,24 @@ final class RequestTrees {
     }
 
     /** Returns the field that is set in a union, or the only field of a wrapper. */
-    private static FieldDescriptor variant(Message message) {
-        Descriptor type = message.getDescriptorForType();
-        if (type.getRealOneofs().isEmpty()) {
-            return type.getFields().getFirst();
+    private static FieldDescriptor variant(RequestMessage message) {
+        FieldDescriptor first = message.type().getFields().getFirst();
+        Descriptors.OneofDescriptor union = first.getRealContainingOneof();
+        if (union == null) {
+            return first;
         }
-        Descriptors.OneofDescriptor union = type.getRealOneofs().getFirst();
-        if (!message.hasOneof(union)) {
-            throw ModelException.malformed(type.getName() + " is incomplete; set one of "
+        FieldDescriptor variant = message.variant(union);
+        if (variant == null) {
+            throw ModelException.malformed(message.type().getName() + " is incomplete; set one of "
                     + union.getFields().stream().map(FieldDescriptor::getName).toList());
         }
-        return message.getOneofFieldDescriptor(union);
+        return variant;
     }
 
-    private static ObjectNode object(Message message) {
+    private static ObjectNode object(RequestMessage message) {
         ObjectNode tree = Trees.object();
-        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (field.hasPresence() && !message.hasField(field)) {
+        for (FieldDescriptor field : message.type().getFields()) {
+            if (!message.has(field) && field.hasPresence()) {
                 continue;
             }
             String name = RestNames.member(field).name();
@@ -132,7 +138,8 @@ final class RequestTrees {
                 tree.setAll((ObjectNode) value);
             } else if (tree.get(name) instanceof ArrayNode ids) {
                 ids.addAll((ArrayNode) value); // A legacy recommendation lists ids and vectors separately.
-            } else if (tree.replace(name, value) != null && message instanceof Common.FieldCondition) {
+            } else if (tree.replace(name, value) != null
+                    && message.type().equals(Common.FieldCondition.getDescriptor())) {
                 throw ModelException.badRequest("a condition has both range and datetime_range; use two conditions");
             }
         }
@@ -146,24 +153,33 @@ final class RequestTrees {
                 && field.getRealContainingOneof() == null;
     }
 
-    private static JsonNode field(Message message, FieldDescriptor field) {
+    private static JsonNode field(RequestMessage message, FieldDescriptor field) {
         if (!field.isRepeated()) {
-            return value(field, message.getField(field));
+            return value(field, message.get(field));
         }
-        List<?> elements = (List<?>) message.getField(field);
-        ObjectNode map = Trees.object();
+        // Apart from the weights of a fusion, only vectors have repeated fields of these types.
+        if (field.getType() == FieldDescriptor.Type.FLOAT) {
+            return new PackedArray.Components(message.floats(field));
+        }
+        if (field.getType() == FieldDescriptor.Type.UINT32) {
+            return new PackedArray.Indices(message.ints(field));
+        }
+        List<Object> elements = message.list(field);
         if (field.isMapField()) {
+            ObjectNode map = Trees.object();
             List<FieldDescriptor> keyAndValue = field.getMessageType().getFields();
             for (Object element : elements) {
-                Message entry = (Message) element;
-                map.set((String) entry.getField(keyAndValue.getFirst()), field(entry, keyAndValue.getLast()));
+                RequestMessage entry = (RequestMessage) element;
+                map.set((String) entry.get(keyAndValue.getFirst()), field(entry, keyAndValue.getLast()));
             }
             return map;
         }
-        ArrayNode array = map.arrayNode(elements.size());
+        ArrayNode array = JsonNodeFactory.instance.arrayNode(elements.size());
         for (Object element : elements) {
             // Qdrant drops empty conditions, and clients send them for absent ones. Only reads get here with one.
-            if (!(element instanceof Common.Condition condition && condition.getSerializedSize() == 0)) {
+            if (!(element instanceof RequestMessage child
+                    && child.type().equals(Common.Condition.getDescriptor())
+                    && child.isEmpty())) {
                 array.add(value(field, element));
             }
         }
@@ -172,7 +188,7 @@ final class RequestTrees {
 
     private static JsonNode value(FieldDescriptor field, Object value) {
         return switch (value) {
-            case Message message -> of(message);
+            case RequestMessage message -> of(message);
             case EnumValueDescriptor constant
             when constant.getIndex() < 0 ->
                 throw ModelException.malformed(field.getName() + " is " + constant.getNumber() + ", but must be one of "
@@ -187,19 +203,18 @@ final class RequestTrees {
         };
     }
 
-    @SuppressWarnings("deprecation") // Older clients send only the deprecated fields.
-    private static JsonNode vector(Points.Vector vector) {
-        if (vector.getVectorCase() != Points.Vector.VectorCase.VECTOR_NOT_SET) {
-            return field(vector, variant(vector));
+    /** Older clients send only these fields. */
+    private static JsonNode deprecatedVector(RequestMessage vector) {
+        float[] data = vector.floats(vector.type().findFieldByNumber(Points.Vector.DATA_FIELD_NUMBER));
+        FieldDescriptor indices = vector.type().findFieldByNumber(Points.Vector.INDICES_FIELD_NUMBER);
+        if (vector.has(indices)) {
+            return sparse(field(vector, indices), new PackedArray.Components(data));
         }
-        if (vector.hasIndices()) {
-            return sparse(vector.getIndices().getDataList(), vector.getDataList());
+        FieldDescriptor rowCount = vector.type().findFieldByNumber(Points.Vector.VECTORS_COUNT_FIELD_NUMBER);
+        if (!vector.has(rowCount)) {
+            return new PackedArray.Components(data);
         }
-        float[] data = Floats.toArray(vector.getDataList());
-        if (!vector.hasVectorsCount()) {
-            return PointCodec.encodeVector(Vector.dense(data));
-        }
-        int count = vector.getVectorsCount();
+        int count = (Integer) vector.get(rowCount);
         if (count < 1 || count > data.length || data.length % count != 0) {
             throw ModelException.invalid("vectors_count is " + Integer.toUnsignedString(count)
                     + ", but must divide the " + data.length + " components into rows of equal length");
@@ -210,13 +225,13 @@ final class RequestTrees {
         return PointCodec.encodeVector(Vector.multi(rows));
     }
 
-    private static JsonNode sparse(List<Integer> indices, List<Float> values) {
-        return PointCodec.encodeVector(Vector.sparse(Ints.toArray(indices), Floats.toArray(values)));
+    private static JsonNode sparse(JsonNode indices, JsonNode values) {
+        return Trees.object("indices", indices).set("values", values);
     }
 
-    private static JsonNode timestamp(Timestamp time) {
-        Checks.range("timestamp seconds", time.getSeconds(), MIN_TIME.getEpochSecond(), MAX_TIME.getEpochSecond());
-        Checks.range("timestamp nanos", time.getNanos(), 0, 999_999_999);
-        return Trees.scalar(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()));
+    private static JsonNode timestamp(long seconds, int nanos) {
+        Checks.range("timestamp seconds", seconds, MIN_TIME.getEpochSecond(), MAX_TIME.getEpochSecond());
+        Checks.range("timestamp nanos", nanos, 0, 999_999_999);
+        return Trees.scalar(Instant.ofEpochSecond(seconds, nanos));
     }
 }

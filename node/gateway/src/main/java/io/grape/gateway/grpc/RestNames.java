@@ -53,8 +53,10 @@ final class RestNames {
     private static final Set<String> WRAPPERS = Set.of(
             "BinaryQuantizationQueryEncoding",
             "ContextInput",
+            "DenseVector",
             "HasIdCondition",
             "HasVectorCondition",
+            "ListValue",
             "MaxOptimizationThreads",
             "MultExpression",
             "MultiDenseVector",
@@ -69,6 +71,7 @@ final class RestNames {
             "SparseIndices",
             "SparseVectorConfig",
             "StartFrom",
+            "Struct",
             "SumExpression",
             "TargetVector",
             "VectorExample",

@@ -31,11 +31,11 @@ final class RpcCall {
     RpcCall(
             Supplier<Operations> operations,
             Supplier<Admission.Permit> permit,
-            Message request,
+            JsonNode body,
             Message.Builder response) {
         this.operations = operations;
         this.permit = permit;
-        this.body = RequestTrees.of(request);
+        this.body = body;
         this.response = response;
         for (String name : List.of("timeout", "read_consistency")) {
             if (body.path(name).isNumber()) {

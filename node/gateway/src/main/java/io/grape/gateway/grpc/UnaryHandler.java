@@ -1,6 +1,6 @@
 package io.grape.gateway.grpc;
 
-import com.google.protobuf.Descriptors.Descriptor;
+import com.google.common.io.ByteStreams;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grape.codecs.Role;
@@ -27,6 +27,7 @@ import java.io.InputStream;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Admits, parses, executes and answers one call. The callbacks run one at a time on virtual threads. */
 final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
@@ -103,7 +104,8 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private Message execute(byte[] bytes) {
         long startNs = System.nanoTime();
         Message.Builder response = rpc.response().newBuilderForType();
-        RpcCall execution = new RpcCall(this::operations, this::permit, parse(bytes), response);
+        JsonNode body = RequestTrees.parse(bytes, rpc.method().getInputType(), rpc.mayWrite(), this::admit);
+        RpcCall execution = new RpcCall(this::operations, this::permit, body, response);
         if (rpc.role() != null) {
             // The first estimate already covers decoding an ordinary request.
             permit().charge(Math.max(0, DecodedSize.of(execution.body()) - requestHeapBytes / 4));
@@ -134,22 +136,12 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         }
     }
 
-    private Message parse(byte[] bytes) {
-        Descriptor type = rpc.method().getInputType();
-        try {
-            requestHeapBytes = RequestScanner.heapBytes(bytes, type, rpc.mayWrite());
-            // Health checks are small, and must be answered under load.
-            if (rpc.role() != null) {
-                lease = backend.acquire(key);
-                permit = backend.admission().admit(requestHeapBytes);
-            }
-            Message request = rpc.request().getParserForType().parseFrom(bytes);
-            if (rpc.mayWrite()) {
-                WriteMessages.check(request);
-            }
-            return request;
-        } catch (IOException ex) {
-            throw ModelException.malformed("the request is not a " + type.getFullName() + ": " + ex.getMessage());
+    private void admit(long heapBytes) {
+        requestHeapBytes = heapBytes;
+        // Health checks are small, and must be answered under load.
+        if (rpc.role() != null) {
+            lease = backend.acquire(key);
+            permit = backend.admission().admit(heapBytes);
         }
     }
 
@@ -168,10 +160,17 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
             return new ByteArrayInputStream(request.get());
         }
 
+        /** Allocates half as much as {@code readNBytes}, which collects small blocks first. */
+        private static byte[] readAvailable(InputStream in) throws IOException {
+            byte[] bytes = new byte[in.available()];
+            ByteStreams.readFully(in, bytes);
+            return bytes;
+        }
+
         @Override
         public Supplier<byte[]> parse(InputStream in) {
             try {
-                byte[] bytes = in instanceof KnownLength ? in.readNBytes(in.available()) : in.readAllBytes();
+                byte[] bytes = in instanceof KnownLength ? readAvailable(in) : in.readAllBytes();
                 return () -> bytes;
             } catch (IOException | StatusRuntimeException ex) {
                 return () -> {

@@ -3,6 +3,7 @@ package io.grape.gateway.http;
 import io.grape.gateway.core.ApiException;
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
+import io.grape.model.json.RequestReader;
 import io.grape.model.json.TreeSize;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,33 +12,36 @@ import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.MissingNode;
 
 /** Buffers a request body within a shared budget, and estimates the size of its JSON tree. Not thread-safe. */
-final class JsonBody implements AutoCloseable {
+public final class JsonBody implements AutoCloseable {
     private static final int MAX_DEPTH = 160;
     static final int CHUNK_BYTES = 32 << 10;
     private static final Parsers PARSERS = Parsers.json(
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .rejectingDuplicates();
-    private static final JsonMapper JSON = new JsonMapper();
+
+    /** The text of a vector is three to five times its size, so up to 4 MiB of buffers are reused. */
+    private static final Deque<byte[]> FREE_BUFFERS = new LinkedBlockingDeque<>(128);
 
     private final List<InputStream> chunks = new ArrayList<>();
+    private final List<byte[]> buffers = new ArrayList<>();
     private final TreeSize treeSize = new TreeSize();
     private final Semaphore bufferBytes;
     private int chargedBytes;
     private int length;
 
     /** Creates an empty body that draws on the given budget, which all requests share. */
-    JsonBody(Semaphore bufferBytes) {
+    public JsonBody(Semaphore bufferBytes) {
         this.bufferBytes = bufferBytes;
     }
 
@@ -51,15 +55,17 @@ final class JsonBody implements AutoCloseable {
     }
 
     /** Reads the next chunk, and returns whether more may follow. */
-    boolean readChunk(InputStream in, int maxBytes) throws IOException {
-        byte[] chunk = in.readNBytes(CHUNK_BYTES);
-        checkLength((long) length + chunk.length, maxBytes);
-        length += chunk.length;
+    public boolean readChunk(InputStream in, int maxBytes) throws IOException {
+        byte[] chunk = Objects.requireNonNullElseGet(FREE_BUFFERS.pollFirst(), () -> new byte[CHUNK_BYTES]);
+        buffers.add(chunk);
+        int count = in.readNBytes(chunk, 0, CHUNK_BYTES);
+        checkLength((long) length + count, maxBytes);
+        length += count;
         // Bodies of unknown length could deadlock if they waited while holding part of the budget.
         reserve(length, Duration.ZERO);
-        chunks.add(new ByteArrayInputStream(chunk));
-        estimate(chunk);
-        return chunk.length == CHUNK_BYTES;
+        chunks.add(new ByteArrayInputStream(chunk, 0, count));
+        estimate(chunk, count);
+        return count == CHUNK_BYTES;
     }
 
     /** Waits until the budget has space for a body of the given length. */
@@ -79,23 +85,25 @@ final class JsonBody implements AutoCloseable {
         chargedBytes += missing;
     }
 
-    private void estimate(byte[] chunk) {
-        for (byte b : chunk) {
-            if (b == 0) {
+    private void estimate(byte[] chunk, int count) {
+        for (int i = 0; i < count; i++) {
+            if (chunk[i] == 0) {
                 // The parser would take the body for UTF-16, whose tokens the estimate cannot follow.
                 throw ModelException.malformed("the body contains a NUL byte; send JSON in UTF-8");
             }
         }
-        treeSize.add(chunk);
+        treeSize.add(chunk, count);
     }
 
     long treeBytes() {
         return treeSize.bytes();
     }
 
-    JsonNode parse() {
-        try (JsonParser parser = PARSERS.open(new SequenceInputStream(Collections.enumeration(chunks)), length)) {
-            return parser.nextToken() == null ? MissingNode.getInstance() : JSON.readTree(parser);
+    /** Parses the body, or throws {@link ModelException}. An empty body gives a missing node. */
+    public JsonNode parse() {
+        try {
+            InputStream text = new SequenceInputStream(Collections.enumeration(chunks));
+            return Parsers.readDocument(PARSERS.open(text, length), RequestReader::read);
         } catch (JacksonException ex) {
             throw ModelException.malformed(ex.getOriginalMessage().replaceAll("\\[Source: [^;]*; ", "[")
                     + (ex.getLocation() == null
@@ -108,6 +116,8 @@ final class JsonBody implements AutoCloseable {
     @Override
     public void close() {
         chunks.clear();
+        buffers.forEach(FREE_BUFFERS::offerFirst);
+        buffers.clear();
         bufferBytes.release(chargedBytes);
         chargedBytes = 0;
     }

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * An HTTP response.
@@ -18,7 +17,6 @@ import tools.jackson.databind.json.JsonMapper;
  * @param body writes the content
  */
 public record Reply(int status, Map<String, String> headers, Body body) {
-    private static final JsonMapper JSON = new JsonMapper();
     private static final String CONTENT_TYPE = "Content-Type";
 
     /** Content that is streamed, so that a large result never exists as text in memory. */
@@ -30,7 +28,7 @@ public record Reply(int status, Map<String, String> headers, Body body) {
 
     /** Returns a JSON response without an envelope. */
     public static Reply json(int status, JsonNode tree) {
-        return new Reply(status, Map.of(CONTENT_TYPE, "application/json"), out -> JSON.writeValue(out, tree));
+        return new Reply(status, Map.of(CONTENT_TYPE, "application/json"), out -> Trees.writeJson(tree, out));
     }
 
     /** Returns a response with the given content, which is not copied. */
