@@ -272,6 +272,7 @@
         <field name="correlationId" id="1" type="int64" description="Echoed in SessionEvent"/>
         <field name="clientId" id="2" type="int64" description="Unique id chosen by the client and kept across reconnects"/>
         <field name="protocolVersion" id="3" type="int32" description="Client's schema version"/>
+        <field name="isShared" id="7" type="BooleanType" sinceVersion="5" description="Asks for a session without rights, on which each request has its own API key"/>
         <data name="credentials" id="6" type="varDataEncoding" description="API key; empty if there is none"/>
     </sbe:message>
     <sbe:message name="SessionEvent" id="2" description="Reports a session state change and the cluster's members">
@@ -286,6 +287,7 @@
         <field name="maxBatchPoints" id="9" type="int32" description="Maximum points per upsert or delete"/>
         <field name="commitIndex" id="14" type="int64" sinceVersion="2" description="Node's commit index; the client's initial knownIndex"/>
         <field name="groupId" id="15" type="int32" sinceVersion="3" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
+        <field name="isShared" id="16" type="BooleanType" sinceVersion="5" description="Whether the session is shared; otherwise it has the rights of the key that opened it"/>
         <group name="members" id="10" dimensionType="groupSizeEncoding" description="Cluster members">
             <field name="nodeId" id="11" type="int32" description="Node id"/>
             <data name="ingressEndpoint" id="12" type="varStringEncoding" description="host:port for clients"/>
@@ -301,6 +303,11 @@
     <sbe:message name="SessionCancel" id="10" sinceVersion="4" description="Stops a read that the client no longer needs; an unfinished read fails with BACK_PRESSURE">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Correlation id of the read"/>
+    </sbe:message>
+    <sbe:message name="SessionCredentials" id="490" sinceVersion="5" description="Gives the API key of the next request or SessionCancel on a shared session">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Correlation id of the request"/>
+        <data name="credentials" id="3" type="varDataEncoding" description="API key"/>
     </sbe:message>
     <sbe:message name="Fragment" id="215" description="Part of a message that exceeds the stream's maximum length. A stream carries the fragments of one message at a time, in order; whole messages may come between them">
         <field name="sessionId" id="1" type="int64" description="Session id of the message; ignored between nodes"/>

@@ -89,7 +89,8 @@ public final class ConformanceKit {
             connect.wrapAndApplyHeader(buffer, 0, header)
                     .correlationId(1)
                     .clientId(CLIENT)
-                    .protocolVersion(SessionConnectEncoder.SCHEMA_VERSION);
+                    .protocolVersion(SessionConnectEncoder.SCHEMA_VERSION)
+                    .isShared(BooleanType.FALSE);
             connect.putCredentials(new byte[0], 0, 0);
             return connect.limit();
         });
@@ -106,6 +107,7 @@ public final class ConformanceKit {
                     .maxMessageLength(131_072)
                     .maxBatchPoints(1024)
                     .commitIndex(17)
+                    .isShared(BooleanType.FALSE)
                     .groupId(0);
             SessionEventEncoder.MembersEncoder members = event.membersCount(3);
             for (int node = 1; node <= 3; node++) {

@@ -17,6 +17,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
+import io.grape.codecs.sbe.SessionCredentialsDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.InboundRouter;
@@ -37,6 +38,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,8 @@ final class RequestDispatcher {
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SessionConnectDecoder connect = new SessionConnectDecoder();
+    private final SessionCredentialsDecoder credentials = new SessionCredentialsDecoder();
+    private final UnsafeBuffer writableFrame = new UnsafeBuffer();
 
     private final RoutingMetrics routingMetrics = new RoutingMetrics();
     private volatile long unknownSessions;
@@ -134,12 +138,34 @@ final class RequestDispatcher {
                 return;
             }
             case FragmentDecoder.TEMPLATE_ID -> onFragment(sessionId, message, offset, nowNs);
+            case SessionCredentialsDecoder.TEMPLATE_ID ->
+                sessions.onCredentials(credentials.wrapAndApplyHeader(message, offset, header));
+            default -> authenticate(templateId, sessionId, message, offset, length, nowNs);
+        }
+    }
+
+    /** Passes a request or cancellation on under the identity of its caller. */
+    @HotPath
+    private void authenticate(
+            int templateId, long sessionId, DirectBuffer message, int offset, int length, long nowNs) {
+        int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+        long correlationId = message.getLong(bodyOffset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        long callerId = sessions.authenticateRequest(sessionId, correlationId, templateId);
+        if (callerId == SessionManager.UNAUTHENTICATED) {
+            replies.rejected(sessionId, correlationId, ErrorCode.AUTHENTICATION_FAILED);
+            return;
+        }
+        if (callerId != sessionId) {
+            // A frame is delivered once, and only to this thread, so it need not be copied.
+            writableFrame.wrap(message);
+            writableFrame.putLong(bodyOffset + SESSION_ID_OFFSET, callerId, ByteOrder.LITTLE_ENDIAN);
+        }
+        if (templateId == SessionCancelDecoder.TEMPLATE_ID) {
             // May overtake the read that it cancels, which the query pool allows for.
-            case SessionCancelDecoder.TEMPLATE_ID ->
-                rings.of(HostedGroups.METADATA)
-                        .offerRead(
-                                HostedGroups.METADATA, sessionId, 0, ReadConsistency.LOCAL, 0, message, offset, length);
-            default -> onRequest(templateId, sessionId, message, offset, length, nowNs);
+            rings.of(HostedGroups.METADATA)
+                    .offerRead(HostedGroups.METADATA, callerId, 0, ReadConsistency.LOCAL, 0, message, offset, length);
+        } else {
+            onRequest(templateId, callerId, message, offset, length, nowNs);
         }
     }
 
@@ -148,7 +174,7 @@ final class RequestDispatcher {
             int length = message.capacity();
             ErrorCode code = FrameValidator.validate(message, 0, length);
             if (code == ErrorCode.OK && request.tryWrap(message, 0, length) && request.sessionId() == sessionId) {
-                onRequest(request.operation().templateId(), sessionId, message, 0, length, nowNs);
+                authenticate(request.operation().templateId(), sessionId, message, 0, length, nowNs);
             } else {
                 replies.rejected(
                         sessionId, fragment.correlationId(), code == ErrorCode.OK ? ErrorCode.MALFORMED_MESSAGE : code);

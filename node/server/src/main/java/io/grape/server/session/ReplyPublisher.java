@@ -19,7 +19,6 @@ import io.grape.store.state.UpdateCounts;
 import io.grape.transport.SendOutcome;
 import java.nio.ByteOrder;
 import java.util.function.LongSupplier;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyPublisher implements ResponseSender {
 
     private static final int INITIAL_BUFFER_BYTES = 2048;
-    private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
+    private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int CORRELATION_ID_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
     private static final int NO_POINT = -1;
     private static final long NO_VERSION = ErrorReplyEncoder.currentVersionNullValue();
 
@@ -192,12 +192,12 @@ public final class ReplyPublisher implements ResponseSender {
     }
 
     /**
-     * Sends an encoded reply if the session is open. Relies on all replies having the correlation id at the same
-     * offset.
+     * Sends an encoded reply if the session is open. Relies on all replies having the session id and correlation id
+     * at the same offsets.
      */
     @Override
     @HotPath
-    public void send(long sessionId, DirectBuffer message, int length) {
+    public void send(long sessionId, MutableDirectBuffer message, int length) {
         Session session = sessions.find(sessionId);
         if (session != null) {
             long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
@@ -214,7 +214,8 @@ public final class ReplyPublisher implements ResponseSender {
     }
 
     @HotPath
-    private SendOutcome offer(Session session, DirectBuffer message, int length) {
+    private SendOutcome offer(Session session, MutableDirectBuffer message, int length) {
+        message.putLong(SESSION_ID_OFFSET, session.wireId(), ByteOrder.LITTLE_ENDIAN);
         SendOutcome outcome = session.egress().offer(message, 0, length);
         if (outcome == SendOutcome.SENT) {
             recorder.sent(length);

@@ -1,23 +1,33 @@
 package io.grape.server.session;
 
 import io.grape.codecs.Principal;
+import io.grape.codecs.Role;
+import io.grape.codecs.sbe.RouteQueryDecoder;
+import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.platform.HotPath;
 import io.grape.server.security.AuditLog;
+import io.grape.server.security.Authenticator;
 import io.grape.transport.ClientEgress;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection to this node. Any thread may use the final fields; all other state is confined to the
- * ingress thread.
+ * A client's connection to this node, or one of the {@link Callers} that share a connection. Any thread may use the
+ * fields that are set before it is registered; all other state is confined to the ingress thread.
  */
 final class Session {
+    private static final Principal NO_RIGHTS = new Principal("(shared)", Role.READ, List.of());
+
     private final long id;
     private final long clientId;
     private final long connectCorrelationId;
     private final ClientEgress egress;
-    private final @Nullable Principal principal;
+    private final @Nullable Principal openedBy;
     private final SessionAudit audit;
+    private final AuditLog auditLog;
+    private long wireId;
+    private @Nullable Callers callers;
     private boolean established;
     private long deadlineNs;
 
@@ -31,16 +41,42 @@ final class Session {
             AuditLog auditLog,
             long deadlineNs) {
         this.id = id;
+        this.wireId = id;
+        this.auditLog = auditLog;
         this.clientId = clientId;
         this.connectCorrelationId = connectCorrelationId;
         this.egress = egress;
-        this.principal = principal;
+        this.openedBy = principal;
         this.audit = new SessionAudit(auditLog, Objects.requireNonNullElse(principal, Principal.UNKNOWN));
         this.deadlineNs = deadlineNs;
     }
 
     long id() {
         return id;
+    }
+
+    /** Returns the id that the client knows. For a caller, it is that of the shared session. */
+    @HotPath
+    long wireId() {
+        return wireId;
+    }
+
+    /** Gives up the rights of the key that opened the session, so that each request needs its own. */
+    void share(Authenticator authenticator) {
+        callers = new Callers(this, authenticator);
+    }
+
+    /** Returns the callers, or null if the session is not shared. */
+    @HotPath
+    @Nullable
+    Callers callers() {
+        return callers;
+    }
+
+    Session newCaller(long callerId, Principal principal) {
+        Session caller = new Session(callerId, clientId, connectCorrelationId, egress, principal, auditLog, 0);
+        caller.wireId = id;
+        return caller;
     }
 
     long clientId() {
@@ -60,15 +96,26 @@ final class Session {
         return egress;
     }
 
+    /** Returns the holder of the key that opened the session, or null if the key was invalid. */
+    @Nullable
+    Principal openedBy() {
+        return openedBy;
+    }
+
+    /** Returns the rights of the session's requests. */
     @Nullable
     Principal principal() {
-        return principal;
+        return callers == null ? openedBy : NO_RIGHTS;
     }
 
     /** Returns whether the session's principal may send the given request type. */
     @HotPath
     boolean allows(int templateId) {
-        return principal != null && principal.role().allows(templateId);
+        if (callers != null) {
+            // What a client needs to find the nodes. The empty scope limits a status request to a ping.
+            return templateId == RouteQueryDecoder.TEMPLATE_ID || templateId == StatusDecoder.TEMPLATE_ID;
+        }
+        return openedBy != null && openedBy.role().allows(templateId);
     }
 
     /** Returns whether the {@code OPEN} event has been sent to the client. */

@@ -1,10 +1,13 @@
 package io.grape.server.session;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
+import io.grape.codecs.sbe.SessionCredentialsDecoder;
 import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.platform.HotPath;
@@ -31,11 +34,15 @@ import org.slf4j.LoggerFactory;
  * Manages the lifecycle of client sessions and notifies clients of leader changes.
  *
  * <p>A session is established once the client's response subscription connects. It is closed when that subscription
- * disconnects, its key is revoked, or it is idle for {@link #IDLE_TIMEOUT_NS}. Confined to the ingress thread.
+ * disconnects, its key is revoked, or it is idle for {@link #IDLE_TIMEOUT_NS}. A shared session stays open while any
+ * key that was used on it is valid. Confined to the ingress thread.
  */
 public final class SessionManager implements AutoCloseable {
     /** Time without a message after which a session is closed. */
     public static final long IDLE_TIMEOUT_NS = 10_000_000_000L;
+
+    /** The result of {@link #authenticateRequest} if the key is missing or invalid. */
+    public static final long UNAUTHENTICATED = -1;
 
     private static final long CONNECT_TIMEOUT_NS = 5_000_000_000L;
     private static final long SECOND_NS = 1_000_000_000L;
@@ -134,8 +141,19 @@ public final class SessionManager implements AutoCloseable {
             return;
         }
         ClientEgress egress = transport.openEgress(principal != null);
-        sessions.add(new Session(
-                newId(), clientId, correlationId, egress, principal, registry.auditLog(), nowNs + CONNECT_TIMEOUT_NS));
+        boolean isShared = principal != null && connect.isShared() == BooleanType.TRUE;
+        Session session = new Session(
+                newId(isShared),
+                clientId,
+                correlationId,
+                egress,
+                principal,
+                registry.auditLog(),
+                nowNs + CONNECT_TIMEOUT_NS);
+        if (isShared) {
+            session.share(policy.authenticator());
+        }
+        sessions.add(session);
     }
 
     private @Nullable Session oldestSessionOf(long clientId) {
@@ -152,7 +170,10 @@ public final class SessionManager implements AutoCloseable {
      */
     private boolean evictOldestSession(long clientId, @Nullable Principal principal) {
         Session oldest = oldestSessionOf(clientId);
-        if (oldest == null || !Objects.equals(oldest.principal(), principal)) {
+        // A shared session may be reopened with any valid key.
+        if (oldest == null
+                || principal == null
+                || (oldest.callers() == null && !principal.equals(oldest.principal()))) {
             return false;
         }
         release(oldest);
@@ -167,11 +188,11 @@ public final class SessionManager implements AutoCloseable {
         LOG.warn("Session rejected: client={} reason=SESSION_LIMIT open={}", clientId, sessions.size());
     }
 
-    private long newId() {
-        long id = policy.sessionIds().getAsLong();
-        while (registry.find(id) != null) {
-            id = policy.sessionIds().getAsLong();
-        }
+    private long newId(boolean isShared) {
+        long id;
+        do {
+            id = policy.sessionIds().getAsLong() << (isShared ? Callers.NUMBER_BITS : 0);
+        } while (id == UNAUTHENTICATED || registry.find(id) != null);
         return id;
     }
 
@@ -185,11 +206,50 @@ public final class SessionManager implements AutoCloseable {
         return policy.authenticator().authenticate(credentials);
     }
 
-    /** Counts an authentication failure and returns whether the rate limit allows a response. */
+    /** Keeps the key of an open session's next request. Closes a session that is not shared, which would ignore it. */
+    @HotPath
+    public void onCredentials(SessionCredentialsDecoder message) {
+        Callers callers =
+                Objects.requireNonNull(registry.find(message.sessionId())).callers();
+        if (callers == null || callers.isExhausted()) {
+            onClose(message.sessionId());
+        } else {
+            callers.onCredentials(message);
+        }
+    }
+
+    /**
+     * Returns the session id under which a request of an open session executes, or {@link #UNAUTHENTICATED}. On a
+     * shared session, the id stands for the request's own key.
+     */
+    @HotPath
+    public long authenticateRequest(long sessionId, long correlationId, int templateId) {
+        Session session = Objects.requireNonNull(registry.find(sessionId));
+        Callers callers = session.callers();
+        if (callers == null) {
+            return sessionId;
+        }
+        if (callers.hasCredentials(correlationId)) {
+            Session caller = callers.authenticate();
+            if (caller != null) {
+                return caller.id();
+            }
+        } else if (session.allows(templateId)) {
+            return sessionId;
+        }
+        auditAuthFailure("REQUEST", Objects.toString(Operation.of(templateId), ""));
+        return UNAUTHENTICATED;
+    }
+
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    private boolean recordAuthFailure(long nowNs) {
+    private void auditAuthFailure(String action, String target) {
         failedAuthentications++;
-        registry.auditLog().record(Principal.UNKNOWN, "CONNECT", "", ErrorCode.AUTHENTICATION_FAILED);
+        registry.auditLog().record(Principal.UNKNOWN, action, target, ErrorCode.AUTHENTICATION_FAILED);
+    }
+
+    /** Counts a failed connection attempt and returns whether the rate limit allows a response. */
+    private boolean recordAuthFailure(long nowNs) {
+        auditAuthFailure("CONNECT", "");
         if (failuresInWindow == 0 || nowNs - failureWindowStartNs >= SECOND_NS) {
             failureWindowStartNs = nowNs;
             failuresInWindow = 0;
@@ -211,7 +271,10 @@ public final class SessionManager implements AutoCloseable {
      */
     public boolean onActivity(long sessionId, long nowNs) {
         Session session = registry.find(sessionId);
-        if (session == null || !session.egress().isRequestSource()) {
+        // The id of a caller is no substitute for its key.
+        if (session == null
+                || session.wireId() != sessionId
+                || !session.egress().isRequestSource()) {
             return false;
         }
         session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
@@ -279,7 +342,11 @@ public final class SessionManager implements AutoCloseable {
     }
 
     private boolean isRevoked(Session session) {
-        Principal principal = session.principal();
+        Callers callers = session.callers();
+        if (callers != null && callers.retainValid()) {
+            return false;
+        }
+        Principal principal = session.openedBy();
         return principal != null && !policy.authenticator().isValid(principal);
     }
 
@@ -328,7 +395,8 @@ public final class SessionManager implements AutoCloseable {
                 .maxMessageLength(limits.maxMessageLength())
                 .maxBatchPoints(limits.maxBatchPoints())
                 .commitIndex(isRejected ? 0 : status.commitIndex())
-                .groupId(group.groupId());
+                .groupId(group.groupId())
+                .isShared(session.callers() == null ? BooleanType.FALSE : BooleanType.TRUE);
         SessionEventEncoder.MembersEncoder membersEncoder = event.membersCount(visibleMembers.size());
         for (MemberConfig member : visibleMembers) {
             membersEncoder.next().nodeId(member.nodeId()).ingressEndpoint(member.endpoint());
@@ -348,7 +416,7 @@ public final class SessionManager implements AutoCloseable {
         return registry.requestMetrics();
     }
 
-    /** Returns the number of connection attempts with invalid credentials. Thread-safe. */
+    /** Returns the number of connection attempts and requests with invalid credentials. Thread-safe. */
     public long failedAuthentications() {
         return failedAuthentications;
     }

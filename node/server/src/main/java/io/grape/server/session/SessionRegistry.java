@@ -28,11 +28,17 @@ public final class SessionRegistry {
         return requestMetrics;
     }
 
-    /** Returns the open session with the given id, or null. */
+    /** Returns the open session, or the caller on a shared session, with the given id, or null. */
     @HotPath
     @Nullable
     Session find(long sessionId) {
-        return sessions.get(sessionId);
+        Session session = sessions.get(sessionId);
+        if (session != null) {
+            return session;
+        }
+        Session shared = sessions.get(Callers.sessionIdOf(sessionId));
+        Callers callers = shared == null ? null : shared.callers();
+        return callers == null ? null : callers.find(sessionId);
     }
 
     AuditLog auditLog() {

@@ -2,16 +2,21 @@ package io.grape.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
+import io.grape.codecs.sbe.SessionCredentialsDecoder;
+import io.grape.codecs.sbe.SessionCredentialsEncoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -28,6 +33,7 @@ import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import io.grape.transport.SendOutcome;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +115,7 @@ class SessionManagerTest {
         }
     }
 
+    private BooleanType isShared = BooleanType.FALSE;
     private boolean clientsConnected = true;
     private boolean isSameConnection = true;
     private List<MemberConfig> members = List.of(new MemberConfig(0, "a:1"), new MemberConfig(1, "b:1"));
@@ -155,6 +163,107 @@ class SessionManagerTest {
                 4,
                 new ClusterState(router));
         return new HostedGroups(List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, status)), router);
+    }
+
+    @Test
+    void sharedSessionHasNoRightsOfItsOwn() {
+        long shared = connectShared("admin");
+        assertThat(Operation.values())
+                .filteredOn(operation -> sessions.authenticateRequest(shared, 1, operation.templateId())
+                        != SessionManager.UNAUTHENTICATED)
+                .containsExactlyInAnyOrder(Operation.ROUTE_QUERY, Operation.STATUS);
+        assertThat(registry.find(shared).principal().collections()).isEmpty();
+        assertThat(registry.isOpen(connectShared("invalid"))).isFalse();
+    }
+
+    @Test
+    void keyOnASharedSessionAppliesOnceAndOnlyToItsRequest() {
+        long shared = connectShared("reader");
+        long admin = request(credentials(shared, "admin"));
+        assertThat(sessions.allows(admin, UpsertDecoder.TEMPLATE_ID)).isTrue();
+        assertThat(sessions.onActivity(admin, 0))
+                .as("the caller's id is sent as a session id")
+                .isFalse();
+        long repeated = sessions.authenticateRequest(shared, 1, UpsertDecoder.TEMPLATE_ID);
+        sessions.onCredentials(credentials(shared, "admin"));
+        long otherRequest = sessions.authenticateRequest(shared, 2, UpsertDecoder.TEMPLATE_ID);
+
+        assertThat(List.of(
+                        repeated,
+                        otherRequest,
+                        request(credentials(shared, "a".repeat(2000))),
+                        request(credentials(shared, "admi"))))
+                .containsOnly(SessionManager.UNAUTHENTICATED);
+        assertThat(sessions.failedAuthentications()).isEqualTo(4);
+        assertThat(registry.find(request(credentials(shared, "reader")))
+                        .principal()
+                        .role())
+                .isEqualTo(Role.READ);
+    }
+
+    @Test
+    void sharedSessionLastsUntilAllItsKeysAreRevoked() {
+        long shared = connectShared("admin");
+        long admin = request(credentials(shared, "admin"));
+        long reader = request(credentials(shared, "reader"));
+        authenticator.roles.remove("admin");
+        authenticator.generation++;
+        sessions.doWork(0);
+        assertThat(List.of(shared, admin, reader)).filteredOn(registry::isOpen).containsExactly(shared, reader);
+
+        authenticator.roles.remove("reader");
+        authenticator.generation++;
+        assertThat(request(credentials(shared, "reader"))).isEqualTo(SessionManager.UNAUTHENTICATED);
+        sessions.doWork(0);
+        assertThat(registry.size()).isZero();
+    }
+
+    @Test
+    void keyForARequestClosesASessionThatWouldIgnoreIt() {
+        connect(1, 10, "admin", 0);
+        sessions.doWork(0);
+        sessions.onCredentials(credentials(egresses.getLast().sessionId, "reader"));
+        assertThat(registry.size()).isZero();
+    }
+
+    @Test
+    void verifyingKnownKeysDoesNotAllocate() {
+        long shared = connectShared("admin");
+        var keys = new SessionCredentialsDecoder[1000];
+        for (int i = 0; i < keys.length; i++) {
+            authenticator.roles.put("key" + i, Role.READ);
+            keys[i] = credentials(shared, "key" + i);
+            assertThat(registry.find(request(keys[i])).principal().name()).isEqualTo("key" + i);
+        }
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        int requests = 20_000;
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < requests; i++) {
+            request(keys[i % keys.length].sbeRewind());
+        }
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(requests);
+    }
+
+    private long connectShared(String key) {
+        isShared = BooleanType.TRUE;
+        connect(egresses.size(), 10, key, 0);
+        sessions.doWork(0);
+        return egresses.getLast().sessionId;
+    }
+
+    private long request(SessionCredentialsDecoder credentials) {
+        sessions.onCredentials(credentials);
+        return sessions.authenticateRequest(credentials.sessionId(), 1, UpsertDecoder.TEMPLATE_ID);
+    }
+
+    private static SessionCredentialsDecoder credentials(long sessionId, String key) {
+        var buffer = new ExpandableArrayBuffer();
+        new SessionCredentialsEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .sessionId(sessionId)
+                .correlationId(1)
+                .putCredentials(key.getBytes(StandardCharsets.US_ASCII), 0, key.length());
+        return new SessionCredentialsDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
     }
 
     @Test
@@ -338,6 +447,7 @@ class SessionManagerTest {
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .correlationId(correlationId)
                 .clientId(clientId)
+                .isShared(isShared)
                 .protocolVersion(1)
                 .putCredentials(bytes, 0, bytes.length);
         sessions.onConnect(

@@ -2,12 +2,12 @@ package io.grape.store.state;
 
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
-import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 
 /** Sends responses to client sessions. Responses to closed sessions are dropped. Each thread uses its own instance. */
 public interface ResponseSender extends Replies {
     /** Sends the encoded response in the first {@code length} bytes of {@code message}. */
-    void send(long sessionId, DirectBuffer message, int length);
+    void send(long sessionId, MutableDirectBuffer message, int length);
 
     /**
      * Rejects a request with a specific error message.

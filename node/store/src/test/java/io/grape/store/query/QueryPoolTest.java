@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -213,7 +213,7 @@ class QueryPoolTest {
         }
 
         @Override
-        public void send(long sessionId, DirectBuffer message, int length) {}
+        public void send(long sessionId, MutableDirectBuffer message, int length) {}
 
         @Override
         public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
