@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.client.session.ClientCore;
+import io.grape.client.session.Credential;
 import io.grape.platform.HotPath;
 import java.util.Objects;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
@@ -31,9 +32,9 @@ public final class CallbackClient {
     private final RequestRouter router;
     private final ManyToManyConcurrentArrayQueue<CallbackReply> freeList;
 
-    CallbackClient(ClientCore core, long timeoutNs) {
+    CallbackClient(ClientCore core, long timeoutNs, @Nullable Credential credential) {
         this.maxInFlight = core.maxInFlight();
-        this.router = new RequestRouter(core, false, timeoutNs);
+        this.router = new RequestRouter(core, false, timeoutNs).withCredential(credential);
         int count = maxInFlight + EXTRA_POOLED_REPLIES;
         this.freeList = new ManyToManyConcurrentArrayQueue<>(count);
         for (int i = 0; i < count; i++) {

@@ -31,7 +31,7 @@ final class Connector {
      * @throws GrapeException with {@code TIMED_OUT} if no node responds, or with the node's error code if it rejects
      *     the session
      */
-    static ClientCore open(ClientConfig config, long clientId, SecureRandom random) {
+    static ClientCore open(ClientConfig config, long clientId, SecureRandom random, boolean isShared) {
         TlsContext tls =
                 config.tlsCa() == null ? null : TlsContext.load(TlsFiles.trusting(config.tlsCa()), System::nanoTime);
         DriverConfig driver = config.aeronDirectory() == null
@@ -50,7 +50,8 @@ final class Connector {
                 config.attemptTimeout().toNanos(),
                 config.maxInFlight(),
                 config.pinned(),
-                config.credentials());
+                config.credentials(),
+                isShared);
         WakeableIdleStrategy poller = handle.pollerIdle(idle);
         ClientCore core = new ClientCore(session, network, System::nanoTime, poller, random.nextLong());
         poller.enableDeepIdle(IDLE_PARK_NS, core::isIdle);

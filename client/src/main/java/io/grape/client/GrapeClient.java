@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.client.session.ClientCore;
+import io.grape.client.session.Credential;
 import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
@@ -68,14 +69,12 @@ public final class GrapeClient implements AutoCloseable {
     private final RequestRouter router;
     private final AsyncReads asyncReads;
 
-    private GrapeClient(ClientCore core, long clientId, Duration requestTimeout) {
+    private GrapeClient(ClientCore core, long clientId, RequestRouter router) {
         this.core = core;
         this.clientId = clientId;
-        long requestTimeoutNs = requestTimeout.toNanos();
-        this.router = new RequestRouter(core, true, requestTimeoutNs);
+        this.router = router;
         this.asyncReads = new AsyncReads(core);
-        this.catalog = new CatalogClient(this, router, requestTimeoutNs);
-        core.resplitter(router::resplit);
+        this.catalog = new CatalogClient(this, router, router.timeoutNs());
     }
 
     /**
@@ -87,9 +86,24 @@ public final class GrapeClient implements AutoCloseable {
      *     {@code AUTHENTICATION_FAILED} or {@code UNSUPPORTED_VERSION} if a node rejects the session
      */
     public static GrapeClient connect(ClientConfig config) {
+        return open(config, false);
+    }
+
+    /**
+     * Connects a client that serves many API keys with one thread and one session per node, as a proxy needs. It has no
+     * rights itself: the configured key, which may be any valid one, only opens the first sessions. Send requests
+     * through {@link #withCredentials}. Sequenced writes are not available.
+     *
+     * @throws GrapeException as {@link #connect(ClientConfig)} does
+     */
+    public static GrapeClient connectShared(ClientConfig config) {
+        return open(config, true);
+    }
+
+    private static GrapeClient open(ClientConfig config, boolean isShared) {
         SecureRandom random = new SecureRandom();
         long clientId = config.clientId() != 0 ? config.clientId() : randomClientId(random);
-        ClientCore core = Connector.open(config, clientId, random);
+        ClientCore core = Connector.open(config, clientId, random, isShared);
         core.setBulkLoad(config.bulkLoad());
         return over(core, clientId, config.requestTimeout());
     }
@@ -104,7 +118,20 @@ public final class GrapeClient implements AutoCloseable {
      * @return a client that can send requests once the core has a shard table
      */
     public static GrapeClient over(ClientCore core, long clientId, Duration requestTimeout) {
-        return new GrapeClient(core, clientId, requestTimeout);
+        RequestRouter router = new RequestRouter(core, true, requestTimeout.toNanos());
+        core.resplitter(router::resplit);
+        return new GrapeClient(core, clientId, router);
+    }
+
+    /**
+     * Returns a view of a {@linkplain #connectShared shared client} whose requests have exactly the rights of an API key.
+     * The executing node verifies the key for each request.
+     *
+     * <p>Keep one view per key: it caches the key's collections, and may use four fifths of {@code maxInFlight}. A view
+     * holds no resources. Closing it closes the shared client.
+     */
+    public GrapeClient withCredentials(byte[] apiKey) {
+        return new GrapeClient(core, clientId, router.withCredential(new Credential(apiKey, core.maxInFlight())));
     }
 
     private static long randomClientId(SecureRandom random) {
@@ -450,7 +477,7 @@ public final class GrapeClient implements AutoCloseable {
      * @return a view that shares this client's connections and request slots
      */
     public CallbackClient callbacks(Duration timeout) {
-        return new CallbackClient(core, timeout.toNanos());
+        return new CallbackClient(core, timeout.toNanos(), router.credential());
     }
 
     /** Returns the last known ids of the cluster's nodes, in ascending order. */

@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.client.session.ClientCore;
+import io.grape.client.session.Credential;
 import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
 import io.grape.client.session.SlotRouter;
@@ -13,6 +14,7 @@ import io.grape.platform.HotPath;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes every request of the blocking, future and callback APIs according to its {@link Operation} descriptor.
@@ -35,6 +38,7 @@ final class RequestRouter {
     private final ClientCore core;
     private final boolean mayWait;
     private final long timeoutNs;
+    private final @Nullable Credential credential;
     private final Queue<ClientRequest> pool;
     private final Queue<ScatterGather> scatterPool;
 
@@ -50,6 +54,7 @@ final class RequestRouter {
     RequestRouter(ClientCore core, boolean mayWait, long timeoutNs) {
         this.core = core;
         this.mayWait = mayWait;
+        this.credential = null;
         this.timeoutNs = timeoutNs;
         // The callback API must not allocate however many of its requests are in flight.
         int capacity = Math.max(POOLED_REQUESTS, mayWait ? 0 : core.maxInFlight());
@@ -58,7 +63,8 @@ final class RequestRouter {
         this.multiSlotLock = new ReentrantLock();
     }
 
-    private RequestRouter(RequestRouter shared, long timeoutNs) {
+    private RequestRouter(RequestRouter shared, long timeoutNs, @Nullable Credential credential) {
+        this.credential = credential;
         this.core = shared.core;
         this.mayWait = shared.mayWait;
         this.timeoutNs = timeoutNs;
@@ -69,7 +75,22 @@ final class RequestRouter {
 
     /** Returns a view of this router with another time limit. */
     RequestRouter withTimeout(long limitNs) {
-        return new RequestRouter(this, limitNs);
+        return new RequestRouter(this, limitNs, credential);
+    }
+
+    /** Returns a router that sends an API key with each request, and shares this one's pools. */
+    RequestRouter withCredential(@Nullable Credential key) {
+        return new RequestRouter(this, timeoutNs, key);
+    }
+
+    @Nullable
+    Credential credential() {
+        return credential;
+    }
+
+    /** Returns the number of slots that this router's requests may hold at once. */
+    int maxSlots() {
+        return credential == null ? core.maxInFlight() : credential.maxSlots();
     }
 
     long timeoutNs() {
@@ -138,7 +159,7 @@ final class RequestRouter {
 
     /** Sends a write with a caller-assigned sequence number to the group that owns its points in {@code table}. */
     void sendSequenced(ClientRequest request, ShardTable table, int group, long sequence, ReplyHandler reply) {
-        RequestSlot slot = core.acquire(timeoutNs);
+        RequestSlot slot = Objects.requireNonNull(acquireSlot());
         int length = request.writeTo(slot.buffer(), group, table.epoch(), null);
         recycle(request);
         core.submitWrite(slot, length, group, sequence, reply, timeoutNs);
@@ -157,7 +178,7 @@ final class RequestRouter {
         if (isRouted && group == SlotRouter.MULTIPLE_GROUPS) {
             return scatter(request, handler, timeoutNs).start();
         }
-        RequestSlot slot = mayWait ? core.acquire(timeoutNs) : core.tryAcquire();
+        RequestSlot slot = acquireSlot();
         if (slot != null) {
             if (isRouted && routing.isSharded()) {
                 // Lets the session call resplit() if the table turns out to be stale.
@@ -204,9 +225,54 @@ final class RequestRouter {
      * <p>A write arrives here only after its group has rejected it without effect, so its parts can safely use new
      * sequence numbers.
      */
-    void resplit(DirectBuffer frame, int target, Object collection, ReplyHandler handler, long remainingNs) {
+    void resplit(
+            DirectBuffer frame,
+            int target,
+            Object collection,
+            @Nullable Credential key,
+            ReplyHandler handler,
+            long remainingNs) {
         ClientRequest request = request().restore(frame, (CollectionInfo) collection);
-        scatter(request.toNode(target), handler, remainingNs).scheduleAttempt();
+        withCredential(key)
+                .scatter(request.toNode(target), handler, remainingNs)
+                .scheduleAttempt();
+    }
+
+    /** Like {@link #acquireSlots} for one slot, and returns null instead of false. */
+    @HotPath
+    private @Nullable RequestSlot acquireSlot() {
+        if (!reserveQuota(1)) {
+            return null;
+        }
+        RequestSlot slot = null;
+        try {
+            slot = mayWait ? core.acquire(timeoutNs) : core.tryAcquire();
+            return slot;
+        } finally {
+            assignQuota(slot);
+        }
+    }
+
+    private boolean reserveQuota(int count) {
+        if (credential == null || credential.reserve(count, mayWait && !core.isPollingThread() ? timeoutNs : 0)) {
+            return true;
+        }
+        if (mayWait) {
+            throw new GrapeException(
+                    ErrorCode.BACK_PRESSURE,
+                    "the API key is using its " + credential.maxSlots()
+                            + " request slots, so nothing was sent; retry later");
+        }
+        return false;
+    }
+
+    /** Passes the key and one reservation to a slot, or cancels the reservation if there is no slot. */
+    private void assignQuota(@Nullable RequestSlot slot) {
+        if (slot != null) {
+            slot.credential(credential);
+        } else if (credential != null) {
+            credential.release(1);
+        }
     }
 
     /**
@@ -216,15 +282,27 @@ final class RequestRouter {
      * @throws GrapeException with {@code BACK_PRESSURE} if the wait times out
      */
     boolean acquireSlots(RequestSlot[] slots, int count) {
-        if (count > core.maxInFlight()) {
+        if (count > maxSlots()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "request spans " + count + " groups, but maxInFlight is " + core.maxInFlight()
                             + "; increase maxInFlight");
         }
-        if (!mayWait) {
-            return core.tryAcquire(slots, count);
+        if (!reserveQuota(count)) {
+            return false;
         }
+        boolean isAcquired = false;
+        try {
+            isAcquired = mayWait ? awaitSlots(slots, count) : core.tryAcquire(slots, count);
+            return isAcquired;
+        } finally {
+            for (int i = 0; i < count; i++) {
+                assignQuota(isAcquired ? slots[i] : null);
+            }
+        }
+    }
+
+    private boolean awaitSlots(RequestSlot[] slots, int count) {
         core.yieldToRetries();
         // The lock and the slots share one deadline, so that the waits of queued callers do not add up.
         long deadlineNs = core.nanoTime() + timeoutNs;

@@ -94,7 +94,7 @@ final class ScatterGather implements ReplyHandler {
             plan.route(whole, router.table());
         }
         int parts = plan.partCount();
-        int count = isWrite ? parts : Math.min(parts - first, core.maxInFlight());
+        int count = isWrite ? parts : Math.min(parts - first, router.maxSlots());
         int target = whole.target();
         long timeoutNs = remainingNs();
         if (slots.length < count) {

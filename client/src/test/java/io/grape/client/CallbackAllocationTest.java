@@ -43,7 +43,7 @@ class CallbackAllocationTest implements WriteCallback, SearchCallback, GetCallba
     void multiGroupRequestsAndKeepAlivesDoNotAllocate() {
         SessionConfig config = new SessionConfig(List.of("node1:9000"), 9, 1, SECOND_NS, 8, false, new byte[0]);
         ClientCore core = new ClientCore(config, new ReplayingNode(), () -> nowNs, NoOpIdleStrategy.INSTANCE, 1);
-        CallbackClient client = new CallbackClient(core, SECOND_NS);
+        CallbackClient client = new CallbackClient(core, SECOND_NS, null);
         float[] vector = {1, 2};
         PointBatch batch = new PointBatch(2).add(IDS[0], vector).add(IDS[1], vector);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -250,6 +250,11 @@ public final class ClientCore implements AutoCloseable {
      */
     public void submitWrite(
             RequestSlot slot, int length, int groupId, long sequence, ReplyHandler handler, long timeoutNs) {
+        if (config.isShared()) {
+            abandon(slot);
+            throw new IllegalStateException(
+                    "a shared client assigns sequence numbers itself; use a client of your own");
+        }
         slot.init(length, true, RequestSlot.LEADER, groupId, handler, clock.nanoTime() + timeoutNs);
         slot.sequence = sequence;
         enqueue(slot);

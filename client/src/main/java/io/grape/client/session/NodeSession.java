@@ -3,10 +3,13 @@ package io.grape.client.session;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.FragmentDecoder;
+import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.platform.HotPath;
 import io.grape.transport.MessageAssembler;
 import io.grape.transport.SendOutcome;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,12 +35,12 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeSession {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSession.class);
-    private static final long CONNECT_RESEND_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long PING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    static final long CONNECT_RESEND_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long PING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MIN_BACK_OFF_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_BACK_OFF_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_ATTEMPT_DOUBLINGS = 3;
-    private static final long NULL_SESSION_ID = -1;
+    static final long NULL_SESSION_ID = -1;
 
     /** The session's lifecycle state. */
     enum State {
@@ -57,8 +60,19 @@ final class NodeSession {
     private final SessionMessages messages;
     private final LongSupplier knownEpoch;
     private final long attemptTimeoutNs;
-    private final MessageAssembler assembler =
+    private final MessageAssembler ownAssembler =
             new MessageAssembler(MessageLimits.MAX_REPLY_BYTES, new MemoryBudget(MessageLimits.MAX_REPLY_BYTES));
+    private final boolean requestsSharing;
+    private final LegacyKeySessions keySessions;
+    /** The key of the latest connection attempt. */
+    private Credential credential;
+
+    /** The key of the next attempt, or null if a shared session waits for a request to bring one. */
+    private @Nullable Credential nextCredential;
+
+    /** Whether the node has confirmed that it verifies the key of each request. */
+    private boolean isShared;
+
     private State state = State.BACKING_OFF;
     private int nodeId = LeaderTracker.UNKNOWN;
     private long sessionId = NULL_SESSION_ID;
@@ -87,14 +101,18 @@ final class NodeSession {
             ClientNetwork network,
             SessionMessages messages,
             LongSupplier knownEpoch,
-            long attemptTimeoutNs,
+            SessionConfig config,
             long nowNs) {
         this.knownEpoch = knownEpoch;
         this.endpoint = endpoint;
 
         this.link = network.open(endpoint);
         this.messages = messages;
-        this.attemptTimeoutNs = attemptTimeoutNs;
+        this.attemptTimeoutNs = config.attemptTimeoutNs();
+        this.requestsSharing = config.isShared();
+        this.credential = new Credential(config.credentials(), 0);
+        this.nextCredential = credential;
+        this.keySessions = new LegacyKeySessions(link, messages);
         this.stateDeadlineNs = nowNs;
         this.lastFragmentNs = nowNs - attemptTimeoutNs;
     }
@@ -111,7 +129,7 @@ final class NodeSession {
             case CONNECTING -> doConnecting(nowNs);
             case OPEN -> doOpen(nowNs, nextCorrelationId);
             case BACKING_OFF -> {
-                if (nowNs - stateDeadlineNs < 0) {
+                if (nowNs - stateDeadlineNs < 0 || nextCredential == null) {
                     yield 0;
                 }
                 connect(nowNs, nextCorrelationId, "backoff elapsed");
@@ -125,13 +143,14 @@ final class NodeSession {
         if (nowNs - stateDeadlineNs >= 0) {
             // A new attempt ignores late replies to this one, so lengthen the timeout in case the node is just slow.
             connectTimeouts = Math.min(MAX_ATTEMPT_DOUBLINGS, connectTimeouts + 1);
+            credential.failedConnects++; // Beyond its rate limit, a node ignores invalid keys.
             backOff(nowNs, "connect timed out");
             return 1;
         }
         if (nowNs - nextOfferNs < 0) {
             return 0;
         }
-        int length = messages.connect(connectCorrelationId);
+        int length = messages.connect(connectCorrelationId, credential, requestsSharing);
         if (link.offer(messages.buffer, 0, length) != SendOutcome.SENT) {
             return 0;
         }
@@ -170,9 +189,13 @@ final class NodeSession {
     }
 
     /** Asks the node to stop a read. If the message is lost, the read stops at its deadline. */
-    void cancel(long readSessionId, long correlationId) {
-        if (state == State.OPEN) {
-            link.offer(messages.buffer, 0, messages.cancel(readSessionId, correlationId));
+    void cancel(RequestSlot read) {
+        // Its key would replace that of a fragmented request that is still being sent.
+        if (isShared && link.isSending()) {
+            return;
+        }
+        if (state == State.OPEN && offerCredentials(read) == SendOutcome.SENT) {
+            link.offer(messages.buffer, 0, messages.cancel(read.attemptSessionId, read.correlationId));
         }
     }
 
@@ -192,23 +215,37 @@ final class NodeSession {
      */
     void connect(long nowNs, long correlationId, String reason) {
         transitionTo(State.CONNECTING, reason);
+        credential = Objects.requireNonNullElse(nextCredential, credential);
         connectCorrelationId = correlationId;
         stateDeadlineNs = nowNs + (attemptTimeoutNs << connectTimeouts);
         nextOfferNs = nowNs;
     }
 
     /** Handles the node's acceptance of a connect request. */
-    void onOpen(long newSessionId, int node, int messageLimit, int batchLimit, long nowNs) {
-        sessionId = newSessionId;
-        nodeId = node;
-        maxMessageLength = messageLimit;
-        maxBatchPoints = batchLimit;
+    void onOpen(SessionEventDecoder event, long nowNs) {
+        sessionId = event.sessionId();
+        nodeId = event.nodeId();
+        maxMessageLength = event.maxMessageLength();
+        maxBatchPoints = event.maxBatchPoints();
+        isShared = event.isShared() == BooleanType.TRUE;
         lastReceivedNs = nowNs;
         nextPingNs = nowNs + PING_INTERVAL_NS;
         portUnreachableCountAtOpen = link.portUnreachableCount();
         backOffNs = MIN_BACK_OFF_NS;
         connectTimeouts = 0;
         transitionTo(State.OPEN, "accepted");
+    }
+
+    /** Records and returns the key that the node has rejected. A shared session then waits for {@link #connectWith}. */
+    Credential onCredentialRejected() {
+        nextCredential = requestsSharing ? null : credential;
+        credential.failedConnects++;
+        return credential;
+    }
+
+    /** Sets the key of the next connection attempt. */
+    void connectWith(Credential next) {
+        nextCredential = next;
     }
 
     /** Delays the next connection attempt with exponential backoff. */
@@ -227,8 +264,13 @@ final class NodeSession {
         return work;
     }
 
-    /** Adds a fragment, and passes the reply to the consumer if it is now complete. */
-    void onFragment(FragmentDecoder fragment, long nowNs, Consumer<DirectBuffer> consumer) {
+    /** Adds a fragment, and passes a complete reply to the consumer. Returns false if it is from another node. */
+    boolean onFragment(FragmentDecoder fragment, long nowNs, Consumer<DirectBuffer> consumer) {
+        MessageAssembler assembler =
+                fragment.sessionId() == sessionId ? ownAssembler : keySessions.onReceived(fragment.sessionId(), nowNs);
+        if (assembler == null) {
+            return false;
+        }
         lastReceivedNs = nowNs;
         lastFragmentNs = nowNs;
         if (assembler.add(fragment) == MessageAssembler.Result.COMPLETE) {
@@ -238,6 +280,7 @@ final class NodeSession {
                 assembler.reset();
             }
         }
+        return true;
     }
 
     /** Returns whether a fragment was sent or received within the attempt timeout. */
@@ -256,10 +299,32 @@ final class NodeSession {
         return nowNs - lastReceivedNs > attemptTimeoutNs;
     }
 
+    /** Returns the id of a session that gives a request the rights of its key, or {@link #NULL_SESSION_ID} for now. */
     @HotPath
-    SendOutcome offer(DirectBuffer buffer, int length) {
+    long sessionIdFor(RequestSlot slot, long nowNs) {
+        return slot.credential == null || isShared
+                ? sessionId
+                : keySessions.sessionId(slot.credential, slot.attemptSessionId, nowNs);
+    }
+
+    LegacyKeySessions keySessions() {
+        return keySessions;
+    }
+
+    @HotPath
+    SendOutcome offer(RequestSlot slot) {
         // Requests must not overtake a fragmented one.
-        return link.isSending() ? SendOutcome.BACK_PRESSURED : link.offer(buffer, 0, length);
+        SendOutcome outcome = link.isSending() ? SendOutcome.BACK_PRESSURED : offerCredentials(slot);
+        return outcome == SendOutcome.SENT ? link.offer(slot.buffer, 0, slot.length) : outcome;
+    }
+
+    /** The key is a message of its own, because the node appends the frame of a write to its log. */
+    @HotPath
+    private SendOutcome offerCredentials(RequestSlot slot) {
+        if (slot.credential == null || !isShared) {
+            return SendOutcome.SENT;
+        }
+        return link.offer(messages.buffer, 0, messages.credentials(sessionId, slot.correlationId, slot.credential));
     }
 
     private void transitionTo(State next, String reason) {
@@ -272,6 +337,7 @@ final class NodeSession {
                     next,
                     reason);
             state = next;
+            keySessions.closeAll();
         }
     }
 

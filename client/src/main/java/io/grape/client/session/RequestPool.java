@@ -68,6 +68,10 @@ final class RequestPool {
     void release(RequestSlot slot) {
         slot.trim();
         slot.handler = null;
+        if (slot.credential != null) {
+            slot.credential.release(1);
+            slot.credential = null;
+        }
         slot.attachment = null;
         slot.requiredShards = 0;
         slot.state = RequestSlot.State.FREE;

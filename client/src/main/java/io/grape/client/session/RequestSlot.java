@@ -52,6 +52,10 @@ public final class RequestSlot {
     @Nullable
     ReplyHandler handler;
 
+    /** The request's own API key, or null if it has the rights of its session. */
+    @Nullable
+    Credential credential;
+
     /** The write's sequence number, or 0 if unassigned. Assigned on the first send unless the caller supplied it. */
     long sequence;
 
@@ -115,6 +119,11 @@ public final class RequestSlot {
     /** Requires the search reply to cover exactly {@code count} shards. Call this before submitting the slot. */
     public void requireShards(int count) {
         requiredShards = count;
+    }
+
+    /** Sets the request's own API key, from whose quota the slot was reserved. Call this before submitting the slot. */
+    public void credential(@Nullable Credential value) {
+        credential = value;
     }
 
     /** Returns the handler of the request, which must be in flight. */

@@ -160,7 +160,7 @@ final class RequestTracker implements SessionPool.Listener {
     /** Stops the latest attempt of a read, if a node may still be executing it. */
     private static void cancelAttempt(RequestSlot slot) {
         if (!slot.isWrite && slot.session != null && (slot.state == RequestSlot.State.SENT || slot.isUncertain)) {
-            slot.session.cancel(slot.attemptSessionId, slot.correlationId);
+            slot.session.cancel(slot);
         }
     }
 
@@ -178,6 +178,11 @@ final class RequestTracker implements SessionPool.Listener {
 
     /** Returns 1 if the request was sent or completed, or 0 if it must wait. */
     private int trySend(RequestSlot slot) {
+        if (config.isShared() && slot.credential == null) {
+            // A node of release 0.2.0 would grant it the rights of the key that opened the session.
+            fail(slot, ErrorCode.AUTHENTICATION_FAILED, "a shared client has no API key; call withCredentials first");
+            return 1;
+        }
         if (slot.isMisrouted && !reroute(slot)) {
             return 1;
         }
@@ -189,7 +194,11 @@ final class RequestTracker implements SessionPool.Listener {
             fail(slot, ErrorCode.MESSAGE_TOO_LARGE, tooLongMessage(slot, session.maxMessageLength()));
             return 1;
         }
-        RequestFields.putLong(slot.buffer, RequestField.SESSION_ID, session.sessionId());
+        long sessionId = session.sessionIdFor(slot, nowNs);
+        if (sessionId == NodeSession.NULL_SESSION_ID) {
+            return 0;
+        }
+        RequestFields.putLong(slot.buffer, RequestField.SESSION_ID, sessionId);
         RequestFields.putInt(slot.buffer, RequestField.GROUP_ID, slot.groupId);
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(slot.deadlineNs - nowNs) + 1;
         RequestFields.putInt(slot.buffer, RequestField.TIMEOUT_MS, Math.clamp(remainingMs, 1, Integer.MAX_VALUE));
@@ -202,9 +211,9 @@ final class RequestTracker implements SessionPool.Listener {
                 slot.precheckedCorrelationId = slot.correlationId;
             }
         }
-        return switch (session.offer(slot.buffer, slot.length)) {
+        return switch (session.offer(slot)) {
             case SENT -> {
-                onSent(slot, session);
+                onSent(slot, session, sessionId);
                 yield 1;
             }
             case BACK_PRESSURED, ADMIN_ACTION -> 0;
@@ -237,15 +246,15 @@ final class RequestTracker implements SessionPool.Listener {
         return true;
     }
 
-    private void onSent(RequestSlot slot, NodeSession session) {
+    private void onSent(RequestSlot slot, NodeSession session, long sessionId) {
         // A node recognizes a retry only within one session.
-        if (!session.equals(slot.session) || session.sessionId() != slot.attemptSessionId) {
+        if (!session.equals(slot.session) || sessionId != slot.attemptSessionId) {
             cancelAttempt(slot);
         }
         decrementReadyCount(slot);
         slot.state = RequestSlot.State.SENT;
         slot.session = session;
-        slot.attemptSessionId = session.sessionId();
+        slot.attemptSessionId = sessionId;
         slot.sentNs = nowNs;
         slot.nextSendNs = nowNs + (config.attemptTimeoutNs() << Math.min(slot.attempts, MAX_BACK_OFF_DOUBLINGS));
         if (slot.attempts++ > 0) {
@@ -330,7 +339,7 @@ final class RequestTracker implements SessionPool.Listener {
             case FAIL -> {
                 boolean isOutcomeUnknown =
                         slot.isWrite && slot.isUncertain && !RetryPolicy.isDeterministic(rejection.code());
-                fail(slot, rejection.code(), rejectionMessage(rejection, isOutcomeUnknown));
+                fail(slot, rejection.code(), rejectionMessage(rejection.message(), isOutcomeUnknown));
             }
             case RETRY_LATER ->
                 scheduleResend(slot, nowNs + RetryPolicy.backoffNs(rejection, slot.backoffs++, slot.isWrite), false);
@@ -392,6 +401,44 @@ final class RequestTracker implements SessionPool.Listener {
         }
     }
 
+    @Override
+    public void onCredentialRejected(NodeSession session, Credential credential) {
+        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
+            if (slot.state == RequestSlot.State.READY && credential.equals(slot.credential)) {
+                NodeSession target = route(slot);
+                if (target == null || target.equals(session)) {
+                    String message = "the node at " + session.endpoint()
+                            + " rejected the API key; check that every node has the same keys";
+                    fail(
+                            slot,
+                            ErrorCode.AUTHENTICATION_FAILED,
+                            rejectionMessage(message, slot.isWrite && slot.isUncertain));
+                }
+            }
+        }
+    }
+
+    @Override
+    public @Nullable Credential bestCredential() {
+        Credential best = null;
+        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
+            if (slot.credential != null && (best == null || slot.credential.failedConnects < best.failedConnects)) {
+                best = slot.credential;
+            }
+        }
+        return best;
+    }
+
+    @Override
+    public boolean isInUse(long sessionId) {
+        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
+            if (slot.attemptSessionId == sessionId) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Checks deadlines, cancellations and attempt timeouts. Called about once per millisecond. */
     void tick(long cycleNs) {
         nowNs = cycleNs;
@@ -408,6 +455,9 @@ final class RequestTracker implements SessionPool.Listener {
         if (!slot.isWrite && slot.isCancelled()) {
             cancel(slot);
             return;
+        }
+        if (config.isShared()) {
+            releaseSequenceIfBlocking(slot);
         }
         NodeSession session = slot.session;
         if (slot.state == RequestSlot.State.SENT && session != null) {
@@ -432,6 +482,22 @@ final class RequestTracker implements SessionPool.Listener {
             }
         } else if (slot.target >= 0 && !sessions.isKnown(slot.target)) {
             fail(slot, ErrorCode.INVALID_CONFIGURATION, notMemberMessage(slot));
+        }
+    }
+
+    /**
+     * Lets the window move past a write whose attempts were all refused, so that it does not hold up the writes of other
+     * keys. It has had no effect, so it can take a new sequence number.
+     */
+    private void releaseSequenceIfBlocking(RequestSlot slot) {
+        boolean isBlocking = !window.hasCapacity() && slot.sequence == window.acknowledgedThrough() + 1;
+        if (isBlocking && slot.state == RequestSlot.State.READY && !slot.isUncertain && !slot.isUnsentWrite) {
+            decrementReadyCount(slot);
+            window.complete(slot.sequence);
+            slot.sequence = 0;
+            slot.isUnsentWrite = true;
+            correlationIds.assign(slot);
+            unsentWrites.addLast(slot);
         }
     }
 
@@ -519,10 +585,10 @@ final class RequestTracker implements SessionPool.Listener {
         return message.toString();
     }
 
-    private static String rejectionMessage(Rejection rejection, boolean isOutcomeUnknown) {
+    private static String rejectionMessage(String message, boolean isOutcomeUnknown) {
         return isOutcomeUnknown
-                ? rejection.message() + "; an earlier attempt received no response, so its outcome is unknown"
-                : rejection.message();
+                ? message + "; an earlier attempt received no response, so its outcome is unknown"
+                : message;
     }
 
     private static String notMemberMessage(RequestSlot slot) {

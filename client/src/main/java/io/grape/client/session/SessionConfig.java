@@ -12,6 +12,7 @@ import java.util.List;
  * @param maxInFlight number of request slots
  * @param pinned whether to use only the first endpoint and ignore leader redirects
  * @param credentials opaque bytes for the node's authenticator
+ * @param isShared whether each request has its own {@link Credential}, so that {@code credentials} only open sessions
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record SessionConfig(
@@ -21,7 +22,20 @@ public record SessionConfig(
         long attemptTimeoutNs,
         int maxInFlight,
         boolean pinned,
-        byte[] credentials) {
+        byte[] credentials,
+        boolean isShared) {
+
+    /** Creates settings for sessions whose requests all have the same key. */
+    public SessionConfig(
+            List<String> endpoints,
+            long clientId,
+            long firstSequence,
+            long attemptTimeoutNs,
+            int maxInFlight,
+            boolean pinned,
+            byte[] credentials) {
+        this(endpoints, clientId, firstSequence, attemptTimeoutNs, maxInFlight, pinned, credentials, false);
+    }
 
     /** Checks preconditions. User input should already have been validated by {@code ClientConfig}. */
     public SessionConfig {

@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.RouteQueryEncoder;
 import io.grape.codecs.sbe.SessionCancelEncoder;
 import io.grape.codecs.sbe.SessionCloseEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
+import io.grape.codecs.sbe.SessionCredentialsEncoder;
 import io.grape.codecs.sbe.SessionKeepAliveEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import org.agrona.ExpandableArrayBuffer;
@@ -21,28 +22,37 @@ final class SessionMessages {
     private static final int INITIAL_LENGTH = 512;
 
     private final long clientId;
-    private final byte[] credentials;
     final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SessionConnectEncoder connect = new SessionConnectEncoder();
+    private final SessionCredentialsEncoder credentials = new SessionCredentialsEncoder();
     private final SessionKeepAliveEncoder keepAlive = new SessionKeepAliveEncoder();
     private final SessionCloseEncoder close = new SessionCloseEncoder();
     private final SessionCancelEncoder cancel = new SessionCancelEncoder();
     private final StatusEncoder status = new StatusEncoder();
     private final RouteQueryEncoder routes = new RouteQueryEncoder();
 
-    SessionMessages(long clientId, byte[] credentials) {
+    SessionMessages(long clientId) {
         this.clientId = clientId;
-        this.credentials = credentials.clone();
     }
 
-    int connect(long correlationId) {
+    int connect(long correlationId, Credential credential, boolean isShared) {
         connect.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(correlationId)
                 .clientId(clientId)
                 .protocolVersion(SessionConnectEncoder.SCHEMA_VERSION)
-                .putCredentials(credentials, 0, credentials.length);
+                .isShared(isShared ? BooleanType.TRUE : BooleanType.FALSE)
+                .putCredentials(credential.bytes, 0, credential.bytes.length);
         return connect.limit();
+    }
+
+    int credentials(long sessionId, long correlationId, Credential credential) {
+        credentials
+                .wrapAndApplyHeader(buffer, 0, header)
+                .sessionId(sessionId)
+                .correlationId(correlationId)
+                .putCredentials(credential.bytes, 0, credential.bytes.length);
+        return credentials.limit();
     }
 
     int keepAlive(long sessionId) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,23 @@ final class SessionPool {
 
     private static final long NO_TABLE = -1;
 
-    /** Receives events that affect request routing. */
+    /** Tracks the requests, and receives the events that affect their routing. */
     interface Listener {
         /** Called when a session opens or reopens. Requests previously sent on it may have been lost. */
         void onSessionOpened(NodeSession session);
 
         /** Called when a group's leader changes or becomes unknown. */
         void onLeaderChanged(int groupId);
+
+        /** Called when a node refuses to open a session with a key. */
+        void onCredentialRejected(NodeSession session, Credential credential);
+
+        /** Returns the key of an unfinished request that is most likely to open a session, or null if there is none. */
+        @Nullable
+        Credential bestCredential();
+
+        /** Returns whether the latest attempt of an unfinished request was sent on a session. */
+        boolean isInUse(long sessionId);
     }
 
     private final SessionConfig config;
@@ -47,6 +58,7 @@ final class SessionPool {
     private final List<NodeSession> sessions = new ArrayList<>();
     private final Int2ObjectHashMap<String> members = new Int2ObjectHashMap<>();
     private @Nullable Listener listener;
+    private final LongPredicate isInUse = this::isInUse;
     private long nextProbeNs;
     private boolean isStarted;
 
@@ -58,7 +70,7 @@ final class SessionPool {
             LeaderCache leaders) {
         this.config = config;
         this.network = network;
-        this.messages = new SessionMessages(config.clientId(), config.credentials());
+        this.messages = new SessionMessages(config.clientId());
         this.correlationIds = correlationIds;
         this.view = view;
         this.leaders = leaders;
@@ -79,7 +91,11 @@ final class SessionPool {
     }
 
     private void open(String endpoint, long nowNs) {
-        sessions.add(new NodeSession(endpoint, network, messages, this::knownEpoch, config.attemptTimeoutNs(), nowNs));
+        sessions.add(new NodeSession(endpoint, network, messages, this::knownEpoch, config, nowNs));
+    }
+
+    private boolean isInUse(long sessionId) {
+        return listener != null && listener.isInUse(sessionId);
     }
 
     private long knownEpoch() {
@@ -95,6 +111,10 @@ final class SessionPool {
         boolean isAnyLost = false;
         for (int i = 0; i < sessions.size(); i++) {
             NodeSession session = sessions.get(i);
+            if (config.isShared() && session.state() == NodeSession.State.BACKING_OFF) {
+                chooseCredential(session);
+            }
+            session.keySessions().doWork(nowNs, correlationIds, isInUse);
             int sessionWork = session.doWork(nowNs, correlationIds.next(0));
             work += sessionWork + session.doSendWork(nowNs);
             if (session.state() == NodeSession.State.BACKING_OFF) {
@@ -111,6 +131,14 @@ final class SessionPool {
         NodeSession current = config.pinned() ? firstOpen() : leader(LeaderCache.METADATA_GROUP);
         view.connectedNodeId(current == null ? LeaderTracker.UNKNOWN : current.nodeId());
         return work;
+    }
+
+    /** A shared client has no key of its own, and the one that opened its previous session may have been revoked. */
+    private void chooseCredential(NodeSession session) {
+        Credential credential = listener == null ? null : listener.bestCredential();
+        if (credential != null) {
+            session.connectWith(credential);
+        }
     }
 
     private void failIfAllSeedsRefuse() {
@@ -157,6 +185,12 @@ final class SessionPool {
     }
 
     void onEvent(SessionEventDecoder event, long nowNs) {
+        for (int i = 0; i < sessions.size(); i++) {
+            Credential rejected = sessions.get(i).keySessions().onEvent(event);
+            if (rejected != null && listener != null) {
+                listener.onCredentialRejected(sessions.get(i), rejected);
+            }
+        }
         switch (event.status()) {
             case OPEN -> onOpen(event, nowNs);
             case REJECTED -> onRejected(event, nowNs);
@@ -206,7 +240,7 @@ final class SessionPool {
         boolean isNew = !session.isOpen() || session.sessionId() != event.sessionId();
         int leaderNodeId = event.leaderNodeId();
         long leaderTerm = event.leaderTerm();
-        session.onOpen(event.sessionId(), nodeId, event.maxMessageLength(), event.maxBatchPoints(), nowNs);
+        session.onOpen(event, nowNs);
         view.limits(event.maxMessageLength(), event.maxBatchPoints());
         updateMembers(event, nowNs);
         boolean leaderChanged = leaders.tracker(LeaderCache.METADATA_GROUP).onLeaderHint(leaderNodeId, leaderTerm);
@@ -230,6 +264,9 @@ final class SessionPool {
         String message = event.text();
         LOG.warn("Session rejected: endpoint={} code={} reason={}", session.endpoint(), code, message);
         suspend(session, nowNs, "rejected");
+        if (code == ErrorCode.AUTHENTICATION_FAILED && listener != null) {
+            listener.onCredentialRejected(session, session.onCredentialRejected());
+        }
         if (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.UNSUPPORTED_VERSION) {
             view.firstSession.completeExceptionally(new GrapeException(code, message));
         }
@@ -283,9 +320,8 @@ final class SessionPool {
     }
 
     void onStatus(long sessionId, int nodeId, int leaderNodeId, long term, long nowNs) {
-        NodeSession session = bySession(sessionId, nodeId);
-        if (session != null) {
-            session.recordActivity(nowNs);
+        recordActivity(sessionId, nowNs);
+        if (bySession(sessionId, nodeId) != null) {
             onLeaderHint(LeaderCache.METADATA_GROUP, leaderNodeId, term);
         }
     }
@@ -294,7 +330,7 @@ final class SessionPool {
     void recordActivity(long sessionId, long nowNs) {
         for (int i = 0; i < sessions.size(); i++) {
             NodeSession session = sessions.get(i);
-            if (session.sessionId() == sessionId) {
+            if (session.sessionId() == sessionId || session.keySessions().onReceived(sessionId, nowNs) != null) {
                 session.recordActivity(nowNs);
             }
         }
@@ -303,8 +339,7 @@ final class SessionPool {
     /** Passes a fragment to its session, and the reply to the consumer once it is complete. */
     void onFragment(FragmentDecoder fragment, long nowNs, Consumer<DirectBuffer> consumer) {
         for (NodeSession session : sessions) {
-            if (session.sessionId() == fragment.sessionId()) {
-                session.onFragment(fragment, nowNs, consumer);
+            if (session.onFragment(fragment, nowNs, consumer)) {
                 return;
             }
         }

@@ -65,8 +65,9 @@ public final class SlotRouter {
         byte[] bytes = new byte[slot.length];
         slot.buffer.getBytes(0, bytes);
         int target = slot.target;
+        Credential credential = slot.credential;
         long timeoutNs = slot.deadlineNs - nowNs;
-        return () -> splitter.resplit(new UnsafeBuffer(bytes), target, attachment, handler, timeoutNs);
+        return () -> splitter.resplit(new UnsafeBuffer(bytes), target, attachment, credential, handler, timeoutNs);
     }
 
     /** Returns whether a reply covers the number of shards that the slot requires. */
