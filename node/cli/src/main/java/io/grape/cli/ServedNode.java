@@ -174,7 +174,7 @@ public final class ServedNode implements Host, AutoCloseable {
 
     @Override
     public synchronized void close() {
-        // The gateway's clients use the node's media driver, so they stop first.
+        // The gateway's client uses the node's media driver, so it stops first.
         CloseHelper.closeAll(gateway.exceptionally(_ -> Optional.empty()).join().orElse(null), node, keys);
     }
 }

@@ -120,7 +120,7 @@ class SecuredClusterTest {
         Wait.until(
                 "the key file to be reloaded",
                 () -> status(new Route("GET", "/migrations", null, null), cluster.key(Role.READ)) == 401
-                        && status(list, replacement.token()) != 503);
+                        && status(list, replacement.token()) == 200);
         assertThat(status(list, replacement.token())).isEqualTo(200);
     }
 

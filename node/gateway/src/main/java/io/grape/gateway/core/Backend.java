@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authorizes requests and connects them to the cluster. Thread-safe.
  *
- * <p>The gateway has no credentials of its own. It connects with each caller's key, so the nodes enforce the role as
- * well, and decide which collections the caller may access.
+ * <p>The gateway has no credentials of its own. It sends the caller's key with each request, so the nodes enforce the
+ * role as well, and decide which collections the caller may access.
  */
 public final class Backend implements AutoCloseable {
     /** The release of Qdrant whose API is served. Clients compare it with their own version. */
@@ -18,16 +18,14 @@ public final class Backend implements AutoCloseable {
     /** The product name in the handshake. */
     public static final String TITLE = "grape - vector search engine";
 
-    private static final int MAX_CLIENTS = 32;
-
     private final Host host;
     private final Admission admission;
-    private final ClientPool clients;
+    private final SharedClient client;
 
     /** Creates a backend without connecting. */
     public Backend(Host host, GatewaySettings.Limits limits) {
         this.host = host;
-        this.clients = new ClientPool(host, MAX_CLIENTS, limits.clientTimeout());
+        this.client = new SharedClient(host);
         this.admission = new Admission(limits);
     }
 
@@ -60,7 +58,7 @@ public final class Backend implements AutoCloseable {
     /**
      * Checks a key without contacting the cluster, and audits a denial.
      *
-     * @param allowsScopedKeys whether the request reveals nothing but what the nodes return to the caller's own client
+     * @param allowsScopedKeys whether the request reveals nothing but what the nodes return for the caller's key
      * @param request the HTTP method and path, or the gRPC method
      * @throws ApiException with 401 if the key is invalid, or 403 if its role or scope is insufficient
      */
@@ -89,20 +87,20 @@ public final class Backend implements AutoCloseable {
     }
 
     /**
-     * Reserves the client of a key for one authorized request. It may wait for admitted requests, so the caller must
-     * not be admitted yet.
+     * Returns access to the cluster for an authorized request, with the rights of its key. Blocks while connecting.
      *
-     * @throws ApiException with 401 if the key has been revoked since, or 503 if too many other keys stay in use
+     * @throws ApiException with 401 if the key has been revoked since, or 503 while the node is starting or stopping
      */
-    public ClientPool.Lease acquire(String key) {
-        if (host.authenticate(key) == null) {
+    public Operations operations(String key) {
+        Principal caller = host.authenticate(key);
+        if (caller == null) {
             throw new ApiException(401, "Invalid API key");
         }
-        return clients.acquire(requiresKeys() ? key : "");
+        return client.view(caller, key);
     }
 
     @Override
     public void close() {
-        clients.close();
+        client.close();
     }
 }

@@ -6,7 +6,6 @@ import com.google.protobuf.Message;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.Backend;
-import io.grape.gateway.core.ClientPool;
 import io.grape.gateway.core.DecodedSize;
 import io.grape.gateway.core.Operations;
 import io.grape.model.ModelException;
@@ -38,7 +37,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private boolean hasRequest;
     private long requestHeapBytes;
     private Admission.@Nullable Permit permit;
-    private ClientPool.@Nullable Lease lease;
+    private @Nullable Operations operations;
 
     private UnaryHandler(Backend backend, Rpc rpc, ServerCall<?, Message> call, String key) {
         this.backend = backend;
@@ -74,10 +73,6 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         } catch (RuntimeException ex) {
             Status cancelled = Contexts.statusFromCancelled(Context.current());
             Failures.close(call, cancelled == null ? ex : cancelled.asRuntimeException());
-        } finally {
-            if (lease != null) {
-                lease.close();
-            }
         }
     }
 
@@ -140,13 +135,15 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         requestHeapBytes = heapBytes;
         // Health checks are small, and must be answered under load.
         if (rpc.role() != null) {
-            lease = backend.acquire(key);
             permit = backend.admission().admit(heapBytes);
         }
     }
 
     private Operations operations() {
-        return Objects.requireNonNull(lease).operations();
+        if (operations == null) {
+            operations = backend.operations(key);
+        }
+        return operations;
     }
 
     private Admission.Permit permit() {

@@ -4,7 +4,6 @@ import io.grape.codecs.Role;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
-import io.grape.gateway.core.ClientPool;
 import io.grape.gateway.core.DecodedSize;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Operations;
@@ -102,7 +101,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         private Fields query = Fields.EMPTY;
         private JsonNode body = MissingNode.getInstance();
         private Admission.@Nullable Permit permit;
-        private ClientPool.@Nullable Lease lease;
+        private @Nullable Operations operations;
 
         Exchange(Request request) {
             this.request = request;
@@ -147,10 +146,6 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
                 return dispatch();
             } catch (RuntimeException ex) {
                 return Reply.error(ApiException.of(ex), elapsedSeconds());
-            } finally {
-                if (lease != null) {
-                    lease.close();
-                }
             }
         }
 
@@ -205,7 +200,6 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
             JsonBody.checkLength(request.getLength(), maxBodyBytes);
             try (JsonBody text = new JsonBody(bufferBytes)) {
                 receive(text);
-                lease = backend.acquire(key);
                 permit = backend.admission().admit(text.treeBytes());
                 body = text.parse();
                 // The estimate of the tree already covers decoding an ordinary request.
@@ -277,7 +271,10 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         @Override
         public Operations operations() {
             admit();
-            return Objects.requireNonNull(lease).operations();
+            if (operations == null) {
+                operations = backend.operations(key);
+            }
+            return operations;
         }
 
         @Override

@@ -1,0 +1,84 @@
+package io.grape.gateway.core;
+
+import io.grape.client.ClientConfig;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.Principal;
+import io.grape.codecs.sbe.ErrorCode;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.agrona.CloseHelper;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's one client, which connects on first use. Each API key has a view of it that sends the key with every
+ * request, and has its own cache of collections. Thread-safe.
+ */
+final class SharedClient implements AutoCloseable {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+
+    /** Lets one key use 256 slots. */
+    private static final int MAX_IN_FLIGHT = 320;
+
+    /** Bounds the memory that the views of removed keys retain. */
+    private static final int MAX_VIEWS = 16_384;
+
+    /** Includes the principal, so that a key does not keep its cached collections when its scope changes. */
+    private record Caller(Principal principal, String key) {}
+
+    private final Host host;
+    private final Map<Caller, Operations> views = new ConcurrentHashMap<>();
+    private @Nullable GrapeClient client;
+    private boolean isClosed;
+
+    SharedClient(Host host) {
+        this.host = host;
+    }
+
+    /** Returns the view of an authenticated key. */
+    Operations view(Principal principal, String key) {
+        Caller caller = new Caller(principal, principal.equals(Principal.ANONYMOUS) ? "" : key);
+        Operations view = views.get(caller);
+        return view == null || view.client().isClosed() ? addView(caller) : view;
+    }
+
+    private synchronized Operations addView(Caller caller) {
+        byte[] key = caller.key().getBytes(StandardCharsets.US_ASCII);
+        if (client == null || client.isClosed()) {
+            CloseHelper.close(client);
+            views.clear();
+            client = connect(key);
+        }
+        if (views.size() >= MAX_VIEWS) {
+            views.clear();
+        }
+        GrapeClient view = key.length == 0 ? client : client.withCredentials(key);
+        return views.computeIfAbsent(caller, _ -> new Operations(view, host));
+    }
+
+    private GrapeClient connect(byte[] key) {
+        ClientConfig.Builder builder = isClosed ? null : host.clientConfig();
+        if (builder == null) {
+            throw ApiException.unavailable("the node is starting or stopping; retry, or use another node");
+        }
+        ClientConfig config = builder.credentials(key)
+                .requestTimeout(REQUEST_TIMEOUT)
+                .maxInFlight(MAX_IN_FLIGHT)
+                .build();
+        try {
+            return key.length == 0 ? GrapeClient.connect(config) : GrapeClient.connectShared(config);
+        } catch (GrapeException ex) {
+            throw ex.code() == ErrorCode.AUTHENTICATION_FAILED
+                    ? ex
+                    : ApiException.unavailable("the gateway cannot connect to its node: " + ex.getMessage());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        CloseHelper.close(client);
+    }
+}
