@@ -1,7 +1,7 @@
 package io.grape.chaos;
 
 import io.grape.client.StoredPoint;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.Position;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.linearizability.history.Outcome;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 
 /**
  * The owner of a point's shard according to a client, captured before a request. It converts log indexes to point

@@ -13,12 +13,12 @@ import java.util.List;
 final class LogOnlyNode {
 
     static final List<MethodReplacement> REPLACEMENTS =
-            List.of(new MethodReplacement("io.grape.store.state.UpsertHandler", "writePoints", CodeBuilder::return_));
+            List.of(new MethodReplacement("io.grape.store.apply.UpsertHandler", "writePoints", CodeBuilder::return_));
 
     private LogOnlyNode() {}
 
     public static void main(String[] arguments) throws IOException {
-        MethodReplacement.define("io.grape.store.state.Replies", REPLACEMENTS);
+        MethodReplacement.define("io.grape.store.apply.package-info", REPLACEMENTS);
         GrapeCli.main(arguments);
     }
 }

@@ -49,14 +49,14 @@ public enum Mutant {
                             yes -> yes.iconst_1().ireturn(), no -> no.iconst_0().ireturn()))),
     /** A shard keeps accepting writes after it is sealed for migration. */
     MIGRATION_WITHOUT_SEAL(new Mutation(
-            "io.grape.store.group.package-info",
-            "io.grape.store.group.OwnedShards",
+            "io.grape.store.ownership.package-info",
+            "io.grape.store.ownership.OwnedShards",
             "checkShard",
             Mutant::checkOwnershipOnly)),
     /** A retried write is applied twice. */
     DEDUPE_OFF(new Mutation(
-            "io.grape.store.state.Replies",
-            "io.grape.store.state.DeduplicationWindow",
+            "io.grape.store.deduplication.package-info",
+            "io.grape.store.deduplication.DeduplicationWindow",
             "contains",
             code -> code.iconst_0().ireturn())),
     /** A checkpoint refers to unsynced rows. Detected by power cuts on a dedicated file system. */
@@ -95,7 +95,7 @@ public enum Mutant {
     }
 
     private static void checkOwnershipOnly(CodeBuilder code) {
-        ClassDesc owned = ClassDesc.of("io.grape.store.group.OwnedShards");
+        ClassDesc owned = ClassDesc.of("io.grape.store.ownership.OwnedShards");
         ClassDesc shards = ClassDesc.of("io.grape.shards.migration.group.GroupShards");
         ClassDesc access = ClassDesc.of("io.grape.shards.migration.group.ShardAccess");
         ClassDesc errors = ClassDesc.of("io.grape.codecs.sbe.ErrorCode");

@@ -2,7 +2,7 @@ package io.grape.cli;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.checkpoint.StoredCheckpoints;
+import io.grape.store.recovery.StoredCheckpoints;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -12,7 +12,7 @@ import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
-import io.grape.store.checkpoint.StoredCheckpoints;
+import io.grape.store.recovery.StoredCheckpoints;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

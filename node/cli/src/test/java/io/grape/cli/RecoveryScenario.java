@@ -6,7 +6,7 @@ import io.grape.client.GrapeClient;
 import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.node.DataDirectory;
 import io.grape.platform.testing.Wait;
-import io.grape.store.checkpoint.ClusterIdentity;
+import io.grape.store.recovery.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.grape.cluster;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

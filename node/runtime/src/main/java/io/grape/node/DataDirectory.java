@@ -9,7 +9,7 @@ import io.grape.platform.file.IoErrors;
 import io.grape.platform.file.LockFile;
 import io.grape.raft.journal.JournalSet;
 import io.grape.shards.ShardTable;
-import io.grape.store.checkpoint.StoredCheckpoints;
+import io.grape.store.recovery.StoredCheckpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>The key {@code secure} is absent if release 0.2.0 created the directory; see {@link ExposureCheck}. That release
  * ignores the key.
  *
- * <p>Members of a restored cluster also have a {@link io.grape.store.checkpoint.ClusterIdentity} file.
+ * <p>Members of a restored cluster also have a {@link io.grape.store.recovery.ClusterIdentity} file.
  *
  * <p>The storage id (key {@code disk}) is generated randomly when the directory is created. Raft membership is bound
  * to it, so a wiped or replaced directory cannot pass for the original under the same node id. The incarnation

@@ -12,7 +12,7 @@ import io.grape.server.ClusterNodes;
 import io.grape.server.EndpointAnnouncer;
 import io.grape.server.PeerLink;
 import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.checkpoint.StoredCheckpoints;
+import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.StateCodec;
 import io.grape.transport.NodeTransport;

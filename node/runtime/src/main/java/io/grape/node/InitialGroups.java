@@ -2,7 +2,7 @@ package io.grape.node;
 
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
-import io.grape.store.checkpoint.ClusterIdentity;
+import io.grape.store.recovery.ClusterIdentity;
 import java.util.List;
 
 /**

@@ -19,7 +19,7 @@ import io.grape.store.digest.GroupDigests;
 import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

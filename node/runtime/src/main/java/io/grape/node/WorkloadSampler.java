@@ -2,7 +2,7 @@ package io.grape.node;
 
 import io.grape.platform.HotPath;
 import io.grape.store.query.QueryCounters;
-import io.grape.store.state.WorkloadMonitor;
+import io.grape.store.capacity.WorkloadMonitor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;

@@ -25,7 +25,7 @@ import io.grape.platform.testing.Wait;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalInspector;
 import io.grape.server.TestPorts;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.storage.CollectionStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.grape.store;
 
 import io.grape.store.group.HostedGroup;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;

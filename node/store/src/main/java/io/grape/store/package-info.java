@@ -5,7 +5,7 @@
  * threads write checkpoints and build indexes. This module does no network I/O.
  *
  * <p>Start with {@link io.grape.store.state.StateMachine} for writes, {@link io.grape.store.query.QueryPool} for
- * reads and {@link io.grape.store.checkpoint.GroupCheckpoints} for recovery.
+ * reads and {@link io.grape.store.replica.GroupCheckpoints} for recovery.
  */
 @NullMarked
 package io.grape.store;

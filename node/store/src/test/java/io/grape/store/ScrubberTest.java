@@ -7,7 +7,7 @@ import io.grape.model.schema.Metric;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Requests;
-import io.grape.store.state.EmptyStore;
+import io.grape.store.testing.EmptyStore;
 import io.grape.store.state.StateMachine;
 import io.grape.store.testing.IgnoredReplies;
 import io.grape.vectors.model.Reason;

@@ -1,7 +1,7 @@
 package io.grape.simulation.node;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.MaxSimScorer;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;

@@ -11,7 +11,7 @@ import io.grape.shards.migration.group.ShardViews;
 import io.grape.simulation.move.LoggedMigrationCommand;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -21,7 +21,7 @@ import io.grape.simulation.world.VirtualNetwork;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryWorker;
-import io.grape.store.state.DiskSpaceMonitor;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,9 +1,9 @@
 package io.grape.simulation.node;
 
-import io.grape.store.state.CollectionStore;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.StoreFactory;
+import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.StoreManifest;

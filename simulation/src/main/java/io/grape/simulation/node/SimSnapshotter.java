@@ -9,7 +9,7 @@ import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.StoreFactory;
+import io.grape.store.storage.StoreFactory;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;

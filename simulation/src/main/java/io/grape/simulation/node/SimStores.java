@@ -2,11 +2,11 @@ package io.grape.simulation.node;
 
 import io.grape.store.index.PayloadIndexer;
 import io.grape.store.index.StoreIndex;
-import io.grape.store.state.CollectionStore;
-import io.grape.store.state.IndexingBackpressure;
-import io.grape.store.state.MappedStore;
-import io.grape.store.state.NodeBudget;
-import io.grape.store.state.StoreFactory;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.capacity.IndexingBackpressure;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.capacity.NodeBudget;
+import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;

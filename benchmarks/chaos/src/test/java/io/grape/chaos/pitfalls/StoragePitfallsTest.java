@@ -19,7 +19,7 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.simulation.world.VirtualDisk;
 import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.Replies;
+import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
 import java.nio.file.Path;

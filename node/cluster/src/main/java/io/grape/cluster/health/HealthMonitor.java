@@ -10,7 +10,7 @@ import io.grape.shards.health.Problem.Kind;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.DiskSpaceMonitor;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -7,10 +7,10 @@ import io.grape.shards.health.Problem.Kind;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.Collection;
-import io.grape.store.state.DamagedPoints;
-import io.grape.store.state.DiskSpaceMonitor;
-import io.grape.store.state.StorageAdmission;
+import io.grape.store.catalog.Collection;
+import io.grape.store.request.DamagedPoints;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.apply.StorageAdmission;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,7 +9,7 @@ import io.grape.shards.ShardHash;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.PerReplica;
-import io.grape.store.state.CatalogEntry;
+import io.grape.store.catalog.CatalogEntry;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;

@@ -1,7 +1,7 @@
 package io.grape.cluster.migration;
 
 import io.grape.shards.migration.MigrationThrottle.ClientLoad;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

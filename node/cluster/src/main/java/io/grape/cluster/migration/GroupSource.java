@@ -2,10 +2,10 @@ package io.grape.cluster.migration;
 
 import io.grape.shards.migration.group.ShardChanges;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.migration.ShardSource;
-import io.grape.store.state.Catalog;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.storage.CollectionStore;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes a local replica as the source of a shard migration. */

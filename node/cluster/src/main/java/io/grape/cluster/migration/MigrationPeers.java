@@ -11,7 +11,7 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

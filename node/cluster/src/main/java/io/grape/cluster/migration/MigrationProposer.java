@@ -13,7 +13,7 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.SourceView;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;

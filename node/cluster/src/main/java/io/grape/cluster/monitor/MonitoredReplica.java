@@ -2,7 +2,7 @@ package io.grape.cluster.monitor;
 
 import io.grape.store.digest.ShardRowCounter;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.vectors.model.VectorsException;
 
 /** The monitor thread's state for the local replica of a data group. */

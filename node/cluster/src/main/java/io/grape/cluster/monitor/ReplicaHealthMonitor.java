@@ -11,7 +11,7 @@ import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.PerReplica;
-import io.grape.store.state.Quarantine;
+import io.grape.store.storage.Quarantine;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.grape.codecs.sbe.JoinReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.table.NodeSpec;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -25,7 +25,7 @@ import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.replicas.ReplicaTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

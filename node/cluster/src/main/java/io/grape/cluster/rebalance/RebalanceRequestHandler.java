@@ -2,7 +2,7 @@ package io.grape.cluster.rebalance;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 
 /** Handles admin requests for rebalancing. Called only on the inbound agent's thread. */
 @FunctionalInterface

@@ -3,10 +3,10 @@ package io.grape.cluster.recovery;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.SalvagedLog;
 import io.grape.store.state.GroupCommands;
-import io.grape.store.state.Replies;
+import io.grape.store.request.Replies;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.StoreFactory;
+import io.grape.store.storage.StoreFactory;
 
 /** A state machine that is fed from a salvaged log instead of a Raft group. Not thread-safe. */
 final class Replay implements Replies {

@@ -19,7 +19,7 @@ import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.Replies;
+import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.Quarantine;
+import io.grape.store.storage.Quarantine;
 import io.grape.store.state.StateMachine;
 import io.grape.store.testing.IgnoredReplies;
 import java.util.ArrayList;

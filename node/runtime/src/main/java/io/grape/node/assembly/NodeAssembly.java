@@ -42,7 +42,7 @@ import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
-import io.grape.store.state.DiskSpaceMonitor;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;

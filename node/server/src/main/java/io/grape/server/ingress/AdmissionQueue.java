@@ -7,7 +7,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.state.Replies;
+import io.grape.store.request.Replies;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;

@@ -3,7 +3,7 @@ package io.grape.server.ingress;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.shards.ShardRouter;
 import io.grape.store.config.NodeLimits;
-import io.grape.store.state.DiskSpaceMonitor;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 

@@ -3,7 +3,7 @@ package io.grape.server.ingress;
 import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FragmentDecoder;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import io.grape.transport.MessageAssembler;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.grape.server.metrics;
 
-import io.grape.store.state.Collection;
-import io.grape.store.state.MappedStore;
-import io.grape.store.state.NodeBudget;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.capacity.NodeBudget;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.List;

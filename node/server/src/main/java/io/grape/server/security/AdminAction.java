@@ -16,8 +16,8 @@ import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.platform.HotPath;
-import io.grape.store.state.Catalog;
-import io.grape.store.state.Collection;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,8 +16,8 @@ import io.grape.model.schema.AliasAction;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.Catalog;
-import io.grape.store.state.Collection;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 

@@ -11,7 +11,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.state.Replies;
+import io.grape.store.request.Replies;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

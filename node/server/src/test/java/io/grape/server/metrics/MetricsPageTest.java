@@ -9,7 +9,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
 import io.grape.store.query.QueryCounters;
-import io.grape.store.state.NodeBudget;
+import io.grape.store.capacity.NodeBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -17,7 +17,7 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.CatalogEntry;
+import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import java.util.List;

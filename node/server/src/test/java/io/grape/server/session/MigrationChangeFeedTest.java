@@ -19,7 +19,7 @@ import io.grape.raft.journal.JournalConfig;
 import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.security.AuditLog;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.group.OwnedShards;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.transport.SendOutcome;

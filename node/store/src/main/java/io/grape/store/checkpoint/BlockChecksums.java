@@ -18,18 +18,18 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Computes and verifies the CRC32C of each 1 MiB block of a checkpointed store's files. Not thread-safe. */
-final class BlockChecksums {
+public final class BlockChecksums {
     private final MemorySegment memory;
     private final ByteBuffer block;
     private final CRC32C crc = new CRC32C();
 
     /** Creates an instance whose buffer is freed by garbage collection. */
-    BlockChecksums() {
+    public BlockChecksums() {
         this(Arena.ofAuto());
     }
 
     /** Allocates the buffer from an arena. Use this for short-lived instances, because nodes rarely collect garbage. */
-    BlockChecksums(Arena arena) {
+    public BlockChecksums(Arena arena) {
         this.memory = arena.allocate(StoreSection.BLOCK_BYTES);
         this.block = memory.asByteBuffer();
     }
@@ -89,7 +89,7 @@ final class BlockChecksums {
      * @return whether all blocks were verified
      * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
-    boolean verify(StoreSection section, Path collections, BooleanSupplier shouldContinue) {
+    public boolean verify(StoreSection section, Path collections, BooleanSupplier shouldContinue) {
         return verify(section, collections, new DamageTracker(), shouldContinue);
     }
 
@@ -118,14 +118,14 @@ final class BlockChecksums {
     }
 
     /** Reads a block into {@link #bytes} and returns its checksum. */
-    int read(ImageReader openFile, long fileBytes, int index) {
+    public int read(ImageReader openFile, long fileBytes, int index) {
         int length = length(fileBytes, index);
         openFile.read(offset(index), length, memory);
         return checksum(length);
     }
 
     /** Reads a block of an ordinary file in the same way. */
-    int read(Path file, long fileBytes, int index) throws IOException {
+    public int read(Path file, long fileBytes, int index) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             DiskReads.readFully(channel, file, offset(index), block.clear().limit(length(fileBytes, index)));
         }
@@ -140,7 +140,7 @@ final class BlockChecksums {
     }
 
     /** Returns the most recently read block, between the buffer's position and limit. */
-    ByteBuffer bytes() {
+    public ByteBuffer bytes() {
         return block;
     }
 }

@@ -100,7 +100,7 @@ public final class CheckpointCounters {
         return activeStreams;
     }
 
-    void activeStreams(int streams) {
+    public void activeStreams(int streams) {
         if (activeStreams != streams) {
             activeStreams = streams;
         }
@@ -111,7 +111,7 @@ public final class CheckpointCounters {
         return underRepair;
     }
 
-    void setUnderRepair(boolean value) {
+    public void setUnderRepair(boolean value) {
         if (underRepair != value) {
             underRepair = value;
         }
@@ -126,12 +126,12 @@ public final class CheckpointCounters {
         return hasCheckpoint ? Math.max(0, nowNs - durableAtNs) : 0;
     }
 
-    void setDurableAt(long atNs) {
+    public void setDurableAt(long atNs) {
         durableAtNs = atNs;
         hasCheckpoint = true;
     }
 
-    void recordCapture(long stallNs) {
+    public void recordCapture(long stallNs) {
         maxStallNs = Math.max(maxStallNs, stallNs);
     }
 
@@ -143,7 +143,7 @@ public final class CheckpointCounters {
         completed++;
     }
 
-    void countFailed() {
+    public void countFailed() {
         failed.incrementAndGet();
     }
 
@@ -153,33 +153,33 @@ public final class CheckpointCounters {
         installed++;
     }
 
-    void setIncomingProgress(long availableBytes, long totalBytes) {
+    public void setIncomingProgress(long availableBytes, long totalBytes) {
         incomingBytes = availableBytes;
         incomingTotalBytes = totalBytes;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countSkipped(long bytes) {
+    public void countSkipped(long bytes) {
         skippedBytes += bytes;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countReceived(long bytes) {
+    public void countReceived(long bytes) {
         receivedBytes += bytes;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countRejectedBlock() {
+    public void countRejectedBlock() {
         rejectedBlocks++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countSent(long bytes) {
+    public void countSent(long bytes) {
         sentBytes += bytes;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countThrottled() {
+    public void countThrottled() {
         throttled++;
     }
 }

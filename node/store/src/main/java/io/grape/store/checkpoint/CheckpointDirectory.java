@@ -2,7 +2,7 @@ package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.state.StagingStores;
+import io.grape.store.storage.StagingStores;
 import io.grape.store.state.StateCodec;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -35,11 +35,11 @@ import org.slf4j.LoggerFactory;
  * manifest is deleted only afterwards, so a crash always leaves a valid one. A published manifest also gets a copy,
  * which is read if it is corrupt or missing. Thread-safe.
  */
-final class CheckpointDirectory {
-    static final String SUFFIX = ".checkpoint";
+public final class CheckpointDirectory {
+    public static final String SUFFIX = ".checkpoint";
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
-    static final String COPY_SUFFIX = ".copy";
+    public static final String COPY_SUFFIX = ".copy";
     private static final String TEMPORARY_SUFFIX = ".next";
     private static final String CORRUPTION_MARKER_SUFFIX = ".damage";
     private static final Pattern STORE_NAME = Pattern.compile("(-?\\d{1,9})(?:([@~])(\\d{1,18}))?");
@@ -59,14 +59,14 @@ final class CheckpointDirectory {
      * @param corruption the error for the latest corrupt manifest encountered, or null
      * @param highestIndex the highest index of any manifest, valid or not, or 0 if there is none
      */
-    record ScanResult(
+    public record ScanResult(
             @Nullable CheckpointManifest manifest, @Nullable FaultException corruption, long highestIndex) {}
 
     /**
      * @param directory directory of the manifests; created if missing
      * @param collections parent of the group's store directories; created if missing
      */
-    CheckpointDirectory(Path directory, Path collections, CheckpointFiles files, CheckpointStep.Listener stepListener) {
+    public CheckpointDirectory(Path directory, Path collections, CheckpointFiles files, CheckpointStep.Listener stepListener) {
         this.directory = directory;
         this.collections = collections;
         this.files = files;
@@ -79,21 +79,21 @@ final class CheckpointDirectory {
         }
     }
 
-    Path collections() {
+    public Path collections() {
         return collections;
     }
 
     /** Returns the directory of the index copies that are being sent with a snapshot. */
-    Path exportedIndexes() {
+    public Path exportedIndexes() {
         return directory.resolve("exported-indexes");
     }
 
     /** Returns the record of the damage in the stores that does not {@linkplain #markCorrupt invalidate} them. */
-    DamageTracker damage() {
+    public DamageTracker damage() {
         return damage;
     }
 
-    CheckpointFiles files() {
+    public CheckpointFiles files() {
         return files;
     }
 
@@ -101,7 +101,7 @@ final class CheckpointDirectory {
      * Returns a manifest's path, zero-padded so that names sort numerically. Avoids {@code String.format}, which
      * slows startup.
      */
-    Path path(long index) {
+    public Path path(long index) {
         String digits = Long.toString(index);
         return directory.resolve("0".repeat(19 - digits.length()) + digits + SUFFIX);
     }
@@ -112,8 +112,7 @@ final class CheckpointDirectory {
      *
      * @throws FaultException with {@code DATA_CORRUPT} if every manifest is corrupt
      */
-    @Nullable
-    CheckpointManifest newest() {
+    public @Nullable CheckpointManifest newest() {
         ScanResult result = scan();
         if (result.manifest() == null && result.corruption() != null) {
             throw result.corruption();
@@ -122,7 +121,7 @@ final class CheckpointDirectory {
     }
 
     /** Returns the modification time of a manifest file. */
-    long writtenAtMs(long index) {
+    public long writtenAtMs(long index) {
         try {
             return Files.getLastModifiedTime(Files.exists(path(index)) ? path(index) : copyPath(path(index)))
                     .toMillis();
@@ -132,7 +131,7 @@ final class CheckpointDirectory {
     }
 
     /** Reads the manifests from newest to oldest until one is valid. */
-    synchronized ScanResult scan() {
+    public synchronized ScanResult scan() {
         FaultException corruption = null;
         List<Path> paths = new ArrayList<>(listManifests());
         Collections.reverse(paths);
@@ -227,7 +226,7 @@ final class CheckpointDirectory {
      *
      * @param corruption describes the corruption; a failure to write the markers is added to it as suppressed
      */
-    synchronized void markCorrupt(FaultException corruption) {
+    public synchronized void markCorrupt(FaultException corruption) {
         corrupt = true;
         try {
             for (Path file : listManifests()) {
@@ -248,7 +247,7 @@ final class CheckpointDirectory {
      *
      * @param index index of the latest discarded checkpoint
      */
-    synchronized void discardAll(long index) {
+    public synchronized void discardAll(long index) {
         try {
             for (Path file : listManifests()) {
                 deleteManifest(file);
@@ -281,7 +280,7 @@ final class CheckpointDirectory {
     }
 
     /** Deletes both directories. That of the manifests goes last, because it makes a restart repeat the deletion. */
-    synchronized void delete() {
+    public synchronized void delete() {
         try {
             files.delete(collections);
             files.syncDirectory(Objects.requireNonNull(collections.getParent()));
@@ -320,7 +319,7 @@ final class CheckpointDirectory {
     }
 
     /** Rewrites the latest manifest or its copy if it is corrupt or missing. A full disk leaves that to the next call. */
-    synchronized void rewriteIfCorrupt(CheckpointManifest manifest) {
+    public synchronized void rewriteIfCorrupt(CheckpointManifest manifest) {
         if (corrupt || manifest.index() != newestIndex) {
             return;
         }
@@ -362,7 +361,7 @@ final class CheckpointDirectory {
      *
      * @param index index of the checkpoint in use, or 0
      */
-    synchronized void withdrawAfter(long index) {
+    public synchronized void withdrawAfter(long index) {
         if (newestIndex <= index) {
             return;
         }
@@ -380,7 +379,7 @@ final class CheckpointDirectory {
     }
 
     /** Writes and syncs a manifest under a temporary name, which recovery ignores. */
-    synchronized void stage(CheckpointManifest manifest) {
+    public synchronized void stage(CheckpointManifest manifest) {
         Path temporary = temporaryPath(manifest.index());
         writeTemporary(temporary, manifest);
         stepListener.reached(CheckpointStep.MANIFEST_WRITTEN);
@@ -393,7 +392,7 @@ final class CheckpointDirectory {
     }
 
     /** Durably renames a staged manifest to its final name. */
-    synchronized void publish(CheckpointManifest manifest) {
+    public synchronized void publish(CheckpointManifest manifest) {
         try {
             files.rename(temporaryPath(manifest.index()), path(manifest.index()));
             stepListener.reached(CheckpointStep.MANIFEST_RENAMED);
@@ -486,7 +485,7 @@ final class CheckpointDirectory {
     }
 
     /** Returns the path for a new store, after deleting anything that an earlier attempt left there. */
-    Path prepareStorePath(String name) {
+    public Path prepareStorePath(String name) {
         Path path = collections.resolve(name);
         if (Files.exists(path)) {
             removeLeftover(path);
@@ -511,7 +510,7 @@ final class CheckpointDirectory {
      * Deletes temporary files and unreferenced stores during startup. Keeps the stores of newer snapshots, whose
      * transfer may resume.
      */
-    void removeUnreferenced(Set<String> referenced, long index) {
+    public void removeUnreferenced(Set<String> referenced, long index) {
         try {
             if (index > 0) {
                 // The previous process may have died between renaming the manifest and syncing the directory.
@@ -560,7 +559,7 @@ final class CheckpointDirectory {
         }
     }
 
-    static FaultException ioFailure(String description, Exception cause) {
+    public static FaultException ioFailure(String description, Exception cause) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, description + ": " + cause, cause);
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * The file system operations used by checkpoints, abstracted so that tests can inject faults. Implementations must be
  * thread-safe.
  */
-interface CheckpointFiles {
+public interface CheckpointFiles {
     /**
      * Returns the files with the given suffix, sorted by name. Returns an empty list if the directory does not exist.
      */

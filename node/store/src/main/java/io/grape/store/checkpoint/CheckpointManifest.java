@@ -54,7 +54,7 @@ public record CheckpointManifest(
     /** The only supported format version. */
     public static final int FORMAT_VERSION = 2;
 
-    static final int HEADER_BYTES = 48;
+    public static final int HEADER_BYTES = 48;
     static final int SECTION_BYTES = 16;
     static final int LENGTH_OFFSET = 32;
     static final long MAGIC = 0x5450434550415247L; // "GRAPECPT"
@@ -194,13 +194,13 @@ public record CheckpointManifest(
     }
 
     /** Returns the length declared in a manifest header, or 0 if the magic number or length is invalid. */
-    static int declaredLength(ByteBuffer header) {
+    public static int declaredLength(ByteBuffer header) {
         int length = header.order(ByteOrder.LITTLE_ENDIAN).getInt(LENGTH_OFFSET);
         boolean plausible = header.getLong(0) == MAGIC && length > HEADER_BYTES && length <= MAX_BYTES;
         return plausible ? length : 0;
     }
 
-    static int crc(byte[] bytes, int length) {
+    public static int crc(byte[] bytes, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         return (int) crc.getValue();
@@ -212,7 +212,7 @@ public record CheckpointManifest(
         }
     }
 
-    static FaultException corruptionError(Path path, long offset, String expected, String actual) {
+    public static FaultException corruptionError(Path path, long offset, String expected, String actual) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,

@@ -59,14 +59,14 @@ public record CheckpointPolicy(
     }
 
     /** Returns whether a checkpoint is due. */
-    boolean isDue(long entriesSince, long bytesSince, long elapsedNs) {
+    public boolean isDue(long entriesSince, long bytesSince, long elapsedNs) {
         return entriesSince > 0
                 && elapsedNs >= minIntervalNs
                 && (exceedsLogLimit(entriesSince, bytesSince) || elapsedNs >= intervalNs);
     }
 
     /** Returns whether log growth alone requires a checkpoint, regardless of the entry types. */
-    boolean exceedsLogLimit(long entriesSince, long bytesSince) {
+    public boolean exceedsLogLimit(long entriesSince, long bytesSince) {
         return entriesSince >= entries || bytesSince >= journalBytes;
     }
 }

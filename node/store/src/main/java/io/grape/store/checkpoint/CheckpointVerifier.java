@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>Unless the {@link DamageTracker} tolerates it, a mismatch is recorded on disk for the next startup and thrown, which
  * quarantines the replica. Thread-safe.
  */
-final class CheckpointVerifier {
+public final class CheckpointVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointVerifier.class);
 
     /** Pause per block. Verifying a block takes about 0.3 ms, so this uses a small share of one core. */
@@ -33,7 +33,7 @@ final class CheckpointVerifier {
     private volatile boolean done;
 
     /** @param manifest the recovered manifest, or null if there is nothing to verify */
-    CheckpointVerifier(@Nullable CheckpointManifest manifest, CheckpointDirectory directory) {
+    public CheckpointVerifier(@Nullable CheckpointManifest manifest, CheckpointDirectory directory) {
         this.manifest = manifest;
         this.directory = directory;
         this.done = manifest == null;
@@ -45,7 +45,7 @@ final class CheckpointVerifier {
      * @param cancelled returns true to stop early
      * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
-    void verifyThrottled(BooleanSupplier cancelled) {
+    public void verifyThrottled(BooleanSupplier cancelled) {
         verify(cancelled, () -> LockSupport.parkNanos(PAUSE_NS));
     }
 
@@ -53,7 +53,7 @@ final class CheckpointVerifier {
      * Tells the stores of a sole replica about damaged points before any write is admitted. Reads the blocks that the
      * checkpoint records as damaged, and a limited amount of the others. Leaves all other corruption to verification.
      */
-    void findDamagedPoints() {
+    public void findDamagedPoints() {
         if (manifest == null || !directory.damage().toleratesDamage()) {
             return;
         }
@@ -107,7 +107,7 @@ final class CheckpointVerifier {
     }
 
     /** Locates and records corruption that the apply thread encountered, and returns its description. */
-    FaultException diagnose(VectorsException cause) {
+    public FaultException diagnose(VectorsException cause) {
         try {
             requireVerified();
         } catch (FaultException corruption) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link Checkpointer} serializes the writes.
  */
-final class CheckpointWriter {
+public final class CheckpointWriter {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
 
     /** Pause per checksummed byte (about 1 ms per MiB), which leaves CPU time for client requests. */
@@ -42,7 +42,7 @@ final class CheckpointWriter {
      * @param verifier verifies the recovered checkpoint before it is replaced
      * @param journalPosition total bytes written to the journal; called on the writing thread
      */
-    CheckpointWriter(
+    public CheckpointWriter(
             CheckpointDirectory directory,
             CheckpointVerifier verifier,
             CheckpointStep.Listener stepListener,
@@ -63,8 +63,7 @@ final class CheckpointWriter {
      * @throws FaultException with {@code RETRY} severity if the disk is full, which keeps the previous checkpoint; or
      *     {@code FAIL_NODE} if a sync fails or the previous checkpoint is corrupt
      */
-    @Nullable
-    Checkpoint write(StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier cancelled, LongConsumer pause) {
+    public @Nullable Checkpoint write(StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier cancelled, LongConsumer pause) {
         stepListener.reached(CheckpointStep.CAPTURED);
         if (!verifier.tryVerify(cancelled)) {
             LOG.info(

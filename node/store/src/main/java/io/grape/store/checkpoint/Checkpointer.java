@@ -1,5 +1,7 @@
 package io.grape.store.checkpoint;
 
+import io.grape.store.replica.CheckpointResources;
+import io.grape.store.snapshot.ApplyBarrier;
 import io.grape.codecs.FaultException;
 import java.util.HashSet;
 import java.util.Objects;
@@ -26,10 +28,10 @@ import org.slf4j.LoggerFactory;
  * <p>A failure that leaves the disk state unknown is passed to the failure handler, which stops the node. A full disk
  * fails only the current checkpoint. Thread-safe unless noted otherwise.
  */
-final class Checkpointer implements AutoCloseable {
+public final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final long CLOSE_TIMEOUT_S = 60;
-    static final int METADATA_GROUP = 0;
+    public static final int METADATA_GROUP = 0;
 
     /**
      * Maximum wait for verification on shutdown. After that the final checkpoint is skipped, and the next startup
@@ -60,7 +62,7 @@ final class Checkpointer implements AutoCloseable {
     private CompletableFuture<?> lastTask = CompletableFuture.completedFuture(true);
 
     /** @param openStores supplies the directories to keep even if no checkpoint references them */
-    Checkpointer(
+    public Checkpointer(
             CheckpointWriter writer,
             Supplier<Set<String>> openStores,
             @Nullable Checkpoint recovered,
@@ -78,40 +80,39 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Sets the receiver of the error when a checkpoint fails for lack of space. */
-    void setDiskFullListener(Consumer<FaultException> listener) {
+    public void setDiskFullListener(Consumer<FaultException> listener) {
         diskFullListener = listener;
     }
 
-    ApplyBarrier barrier() {
+    public ApplyBarrier barrier() {
         return barrier;
     }
 
-    CheckpointCounters counters() {
+    public CheckpointCounters counters() {
         return counters;
     }
 
     /** Returns the newest durable checkpoint, or null. */
-    @Nullable
-    Checkpoint newest() {
+    public @Nullable Checkpoint newest() {
         return newest;
     }
 
-    long newestIndex() {
+    public long newestIndex() {
         Checkpoint current = newest;
         return current == null ? 0 : current.index();
     }
 
     /** Requests a checkpoint as soon as possible, regardless of the policy. */
-    void request() {
+    public void request() {
         requested = true;
     }
 
-    boolean isRequested() {
+    public boolean isRequested() {
         return requested;
     }
 
     /** Returns whether no checkpoint is queued or being written. */
-    boolean isIdle() {
+    public boolean isIdle() {
         return !busy.get();
     }
 
@@ -119,7 +120,7 @@ final class Checkpointer implements AutoCloseable {
      * Protects the directories of the checkpoint that followers may read. Directories retained only for the previous
      * one are deleted now, because a node that rejects writes may never checkpoint again. Pipeline thread only.
      */
-    void retainForStreaming(@Nullable Checkpoint checkpoint) {
+    public void retainForStreaming(@Nullable Checkpoint checkpoint) {
         Checkpoint previous = streamed;
         streamed = checkpoint;
         if (checkpoint != null
@@ -130,7 +131,7 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Schedules a captured state to be made durable. */
-    void submit(StateCapture capture) {
+    public void submit(StateCapture capture) {
         busy.set(true);
         requested = false;
         execute(capture.groupId() == METADATA_GROUP ? dedicatedExecutor : sharedExecutor, () -> {
@@ -192,7 +193,7 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Makes an installed snapshot the latest checkpoint. Pipeline thread only. */
-    void onSnapshotInstalled(Checkpoint checkpoint) {
+    public void onSnapshotInstalled(Checkpoint checkpoint) {
         newest = checkpoint;
         writer.onSnapshotInstalled();
         counters.countInstalled(checkpoint.index());
@@ -200,7 +201,7 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Passes the newest checkpoint, if any, to a background task, while no other is being written. */
-    void withNewest(Consumer<Checkpoint> task) {
+    public void withNewest(Consumer<Checkpoint> task) {
         execute(sharedExecutor, () -> {
             Checkpoint current = newest;
             if (current != null && !closing) {
@@ -210,12 +211,12 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Returns whether shutdown has started, so that tasks should stop waiting. */
-    boolean isClosing() {
+    public boolean isClosing() {
         return closing;
     }
 
     /** Runs a task after all previously submitted tasks. */
-    void execute(Runnable task) {
+    public void execute(Runnable task) {
         execute(dedicatedExecutor, task);
     }
 
@@ -230,7 +231,7 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Disables throttling for shutdown, so that other groups do not wait for this group's pauses. */
-    void beginShutdown() {
+    public void beginShutdown() {
         if (!closing) {
             closingSinceNs = clock.nanoTime();
             closing = true;
@@ -242,7 +243,7 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Waits for submitted tasks to finish, however long that takes. */
-    void awaitSubmitted() {
+    public void awaitSubmitted() {
         lastSubmitted().join();
     }
 

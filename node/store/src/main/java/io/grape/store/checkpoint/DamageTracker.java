@@ -1,10 +1,10 @@
 package io.grape.store.checkpoint;
 
 import io.grape.raft.core.membership.Membership;
-import io.grape.store.state.Catalog;
-import io.grape.store.state.Collection;
-import io.grape.store.state.MappedStore;
-import io.grape.store.state.StagingStores;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.storage.StagingStores;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.ImageVerifier;
@@ -23,20 +23,20 @@ import java.util.function.Supplier;
  * checkpoint also keeps a restart from replaying entries that read the value while it was intact. Damage that is found
  * in a block is passed to the store. A replica with peers tolerates no damage, because it can be rebuilt. Thread-safe.
  */
-final class DamageTracker implements StoreDamage.Policy {
+public final class DamageTracker implements StoreDamage.Policy {
     private final Set<Path> staleChecksums = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isCheckpointRequested = new AtomicBoolean();
     private volatile Supplier<Catalog> catalog = () -> Catalog.EMPTY;
     private volatile boolean isSoleReplica;
 
     /** Connects the tracker to a replica that is being opened. No damage is tolerated before. */
-    void bind(Supplier<Catalog> currentCatalog, boolean isSole) {
+    public void bind(Supplier<Catalog> currentCatalog, boolean isSole) {
         catalog = currentCatalog;
         isSoleReplica = isSole;
     }
 
     /** Follows the applied membership. Learners are not peers, because they may have no data yet. */
-    void onMembership(Membership members, int nodeId) {
+    public void onMembership(Membership members, int nodeId) {
         isSoleReplica = !members.isJoint() && members.incomingCount() == 1 && members.isIncoming(nodeId);
     }
 
@@ -52,7 +52,7 @@ final class DamageTracker implements StoreDamage.Policy {
     }
 
     /** Returns whether new damage awaits a checkpoint, and clears that condition. */
-    boolean takeCheckpointRequest() {
+    public boolean takeCheckpointRequest() {
         return isCheckpointRequested.get() && isCheckpointRequested.getAndSet(false);
     }
 
@@ -82,7 +82,7 @@ final class DamageTracker implements StoreDamage.Policy {
     }
 
     /** Examines a block that differs from its checksum, and returns whether the replica can stay in service. */
-    boolean toleratesBlock(StoreSection section, Path collections, int file, int block) {
+    public boolean toleratesBlock(StoreSection section, Path collections, int file, int block) {
         if (!tolerates(section)) {
             return false;
         }

@@ -13,12 +13,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Tracks the membership as of the last applied entry, and forwards entries to the state machine. Confined to the
  * apply thread.
  */
-final class MembershipTracker implements EntryApplier {
+public final class MembershipTracker implements EntryApplier {
     private final EntryApplier machine;
     private byte[] membership;
     private Consumer<Membership> listener = _ -> {};
 
-    MembershipTracker(EntryApplier machine, Membership initialMembers) {
+    public MembershipTracker(EntryApplier machine, Membership initialMembers) {
         this.machine = machine;
         this.membership = copyBytes(ConfigurationCodec.encode(initialMembers), 0, -1);
     }
@@ -43,7 +43,7 @@ final class MembershipTracker implements EntryApplier {
     }
 
     /** Replaces the membership, for example with that of a snapshot. */
-    void reset(byte[] encoded) {
+    public void reset(byte[] encoded) {
         membership = encoded;
         Membership decoded = ConfigurationCodec.decode(new UnsafeBuffer(encoded), 0, encoded.length);
         if (decoded != null) {
@@ -52,12 +52,12 @@ final class MembershipTracker implements EntryApplier {
     }
 
     /** Sets the receiver of later memberships. */
-    void setListener(Consumer<Membership> newListener) {
+    public void setListener(Consumer<Membership> newListener) {
         listener = newListener;
     }
 
     /** Returns the membership as an encoded {@code GroupConfiguration} message. */
-    byte[] membership() {
+    public byte[] membership() {
         return membership;
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link CheckpointFiles} on the real file system. */
-final class PlatformCheckpointFiles implements CheckpointFiles {
+public final class PlatformCheckpointFiles implements CheckpointFiles {
     @Override
     public List<Path> list(Path directory, String suffix) throws IOException {
         if (!Files.isDirectory(directory)) {

@@ -1,8 +1,8 @@
 package io.grape.store.checkpoint;
 
-import io.grape.store.state.Collection;
-import io.grape.store.state.CollectionStore;
-import io.grape.store.state.MappedStore;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.MappedStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
@@ -25,7 +25,7 @@ import java.util.Map;
 public record StateCapture(
         int groupId, long index, long term, byte[] membership, byte[] state, List<StoreSection> stores) {
     /** Captures the current state. Apply thread only. */
-    static StateCapture of(StateMachine machine, int groupId, long index, long term, byte[] membership) {
+    public static StateCapture of(StateMachine machine, int groupId, long index, long term, byte[] membership) {
         List<StoreSection> sections = new ArrayList<>();
         for (Map.Entry<Integer, CollectionStore> entry : machine.storesById().entrySet()) {
             if (entry.getValue() instanceof PlaceholderStore) {
@@ -45,7 +45,7 @@ public record StateCapture(
     }
 
     /** Requests that the index builder make all changed graphs durable. */
-    static void requestIndexCheckpoints(StateMachine machine) {
+    public static void requestIndexCheckpoints(StateMachine machine) {
         for (Collection collection : machine.catalog().all()) {
             if (collection.store() instanceof MappedStore mapped) {
                 mapped.collection().requestIndexCheckpoint();

@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-import io.grape.store.state.CollectionStore;
+import io.grape.store.storage.CollectionStore;
 import java.nio.file.Path;
 
 /** Opens checkpointed stores. Thread-safe. */

@@ -47,11 +47,11 @@ public record StoreSection(int collectionId, long installedAt, StoreManifest man
     }
 
     /** Returns a copy that refers to the directory with the given origin. */
-    StoreSection withInstalledAt(long newInstalledAt) {
+    public StoreSection withInstalledAt(long newInstalledAt) {
         return new StoreSection(collectionId, newInstalledAt, manifest, checksums);
     }
 
-    static int blockCount(long fileBytes) {
+    public static int blockCount(long fileBytes) {
         return (int) Math.min(Integer.MAX_VALUE, (fileBytes - 1) / BLOCK_BYTES + 1);
     }
 }

@@ -1,7 +1,7 @@
 package io.grape.store.digest;
 
 import io.grape.codecs.sbe.DigestResultDecoder;
-import io.grape.store.state.Catalog;
+import io.grape.store.catalog.Catalog;
 import java.util.function.IntPredicate;
 
 /** Receives a group's consistency check entries as they are applied. Called on the apply thread. */

@@ -3,7 +3,7 @@ package io.grape.store.digest;
 import io.grape.codecs.sbe.DigestResultDecoder;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.store.events.StoreEvents;
-import io.grape.store.state.Catalog;
+import io.grape.store.catalog.Catalog;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.HashSet;

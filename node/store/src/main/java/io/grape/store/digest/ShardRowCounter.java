@@ -1,10 +1,10 @@
 package io.grape.store.digest;
 
 import io.grape.shards.ShardHash;
-import io.grape.store.state.Catalog;
-import io.grape.store.state.Collection;
-import io.grape.store.state.CollectionStore;
-import io.grape.store.state.Quarantine;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.Quarantine;
 import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;

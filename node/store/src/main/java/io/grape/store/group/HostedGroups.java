@@ -6,7 +6,7 @@ import io.grape.platform.HotPath;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
-import io.grape.store.state.Quarantine;
+import io.grape.store.storage.Quarantine;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 /**
- * The Raft groups hosted on this node and the shards that each one owns.
- *
- * <p>Shard ownership is replicated state: only the apply thread changes it, and only from the group's own log.
+ * The Raft groups hosted on this node. Start with {@link HostedGroups}, which any thread may use.
  */
 @NullMarked
 package io.grape.store.group;

@@ -3,7 +3,6 @@ package io.grape.store.migration;
 import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.RowDigest;
-import io.grape.store.state.GroupRows;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Map;

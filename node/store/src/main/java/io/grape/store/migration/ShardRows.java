@@ -1,9 +1,9 @@
 package io.grape.store.migration;
 
 import io.grape.shards.ShardHash;
-import io.grape.store.state.Catalog;
-import io.grape.store.state.Collection;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.state.EntryTask;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IdFilter;

@@ -1,8 +1,8 @@
 package io.grape.store.migration;
 
 import io.grape.shards.migration.group.ShardChanges;
-import io.grape.store.state.Catalog;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.storage.CollectionStore;
 import org.jspecify.annotations.Nullable;
 
 /** Gives copy rounds read access to the local replica of the source group. Thread-safe. */

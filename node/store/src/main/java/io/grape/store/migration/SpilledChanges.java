@@ -1,7 +1,7 @@
 package io.grape.store.migration;
 
 import io.grape.shards.migration.group.ShardChanges.Change;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;

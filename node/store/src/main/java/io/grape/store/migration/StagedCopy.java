@@ -2,7 +2,7 @@ package io.grape.store.migration;
 
 import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
-import io.grape.store.state.CollectionStore;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;

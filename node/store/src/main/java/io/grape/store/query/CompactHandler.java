@@ -7,11 +7,11 @@ import io.grape.codecs.sbe.CompactionReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.state.Collection;
-import io.grape.store.state.CompactionRequests;
-import io.grape.store.state.MappedStore;
-import io.grape.store.state.Rejections;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.CompactionRequests;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.request.Rejections;
+import io.grape.store.request.ResponseSender;
 import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableArrayBuffer;
 

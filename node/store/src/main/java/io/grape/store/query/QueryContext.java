@@ -8,7 +8,7 @@ import io.grape.shards.health.Problem;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.Rejections;
+import io.grape.store.request.Rejections;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -6,7 +6,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.platform.HotPath;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

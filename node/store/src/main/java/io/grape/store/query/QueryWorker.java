@@ -4,7 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import io.grape.vectors.query.WorkMeter;
 import java.util.Objects;
 import java.util.function.Supplier;

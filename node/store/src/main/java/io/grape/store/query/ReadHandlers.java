@@ -2,7 +2,7 @@ package io.grape.store.query;
 
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 
 /** Registers the handler of each read operation. */
 final class ReadHandlers {

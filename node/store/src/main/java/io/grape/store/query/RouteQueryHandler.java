@@ -9,7 +9,7 @@ import io.grape.codecs.sbe.RouteReplyEncoder;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTableCodec;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 

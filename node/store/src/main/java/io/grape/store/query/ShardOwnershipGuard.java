@@ -4,8 +4,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardCoverage;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.group.OwnedShards;
-import io.grape.store.group.ReadableShards;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.ownership.ReadableShards;
 import org.agrona.DirectBuffer;
 
 /**

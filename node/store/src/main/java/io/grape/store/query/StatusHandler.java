@@ -9,7 +9,7 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.shards.health.ProblemCodec;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import io.grape.store.state.StateSample;
 import io.grape.vectors.query.WorkMeter;
 import java.util.HashMap;

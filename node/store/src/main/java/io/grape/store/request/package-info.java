@@ -1,8 +1,7 @@
 /**
- * Flyweights for reading and validating client requests in place.
+ * Views of requests, the errors that several handlers share, and the interfaces through which handlers reply.
  *
- * <p>The ingress thread uses them before a request is proposed, and the apply thread after it commits. This package
- * does not depend on sessions, Raft or Aeron.
+ * <p>A view is a flyweight, so each thread needs its own.
  */
 @NullMarked
 package io.grape.store.request;

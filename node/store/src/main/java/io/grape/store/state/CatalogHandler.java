@@ -1,5 +1,10 @@
 package io.grape.store.state;
 
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.CatalogEntry;
+import io.grape.store.catalog.CatalogEditor;
+import io.grape.store.catalog.CatalogCost;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeDecoder;

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.migration.GroupRows;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.storage.CollectionStore;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;

@@ -1,5 +1,9 @@
 package io.grape.store.state;
 
+import io.grape.store.deduplication.DeduplicationTable;
+import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.CatalogEntry;
+import io.grape.store.catalog.Catalog;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionDefinition;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.deduplication.DeduplicationWindow;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SetLimitsDecoder;

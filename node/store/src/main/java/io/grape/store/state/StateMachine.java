@@ -1,5 +1,22 @@
 package io.grape.store.state;
 
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.catalog.WireConversions;
+import io.grape.store.apply.VersionHistory;
+import io.grape.store.storage.StoreFactory;
+import io.grape.store.storage.StoreDisposal;
+import io.grape.store.storage.StagingStores;
+import io.grape.store.request.Replies;
+import io.grape.store.storage.Quarantine;
+import io.grape.store.capacity.PendingWrites;
+import io.grape.store.apply.ExpectedVersionChecker;
+import io.grape.store.deduplication.DeduplicationTable;
+import io.grape.store.storage.CompactionRequests;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.CatalogEntry;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.deduplication.AppliedEffects;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.FrameValidator;
@@ -163,11 +180,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     /** Returns the estimated storage used by all {@code Update} entries so far; see {@link StorageAllowance}. Thread-safe. */
-    long updatedBytes() {
+    public long updatedBytes() {
         return updatedBytes.get();
     }
 
-    void addUpdatedBytes(long bytes) {
+    public void addUpdatedBytes(long bytes) {
         updatedBytes.addAndGet(bytes);
     }
 
@@ -275,7 +292,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     /** Makes a task the remaining work of the entry being applied. Its first slice runs in the same duty cycle. */
-    void continueWith(EntryTask remainingWork) {
+    public void continueWith(EntryTask remainingWork) {
         task = remainingWork;
         StateSample copy = new StateSample();
         copy.copyFrom(sampleBeforeEntry);
@@ -365,7 +382,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     /** Returns the checker for conditional writes. Apply thread only. */
-    ExpectedVersionChecker expectedVersions() {
+    public ExpectedVersionChecker expectedVersions() {
         return versionChecker;
     }
 

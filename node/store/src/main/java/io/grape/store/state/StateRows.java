@@ -1,5 +1,9 @@
 package io.grape.store.state;
 
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.storage.StagingStores;
+import io.grape.store.migration.GroupRows;
+import io.grape.store.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 

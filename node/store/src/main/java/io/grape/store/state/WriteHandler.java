@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -10,7 +11,7 @@ import io.grape.codecs.sbe.ErrorCode;
  * <p>Validation and apply run on different threads and on different instances. A handler may keep flyweights in
  * fields, but cannot pass state from one step to the other.
  */
-interface WriteHandler {
+public interface WriteHandler {
     /**
      * Checks a request on the leader's ingress thread before it is appended to the log.
      *

@@ -1,14 +1,18 @@
 package io.grape.store.state;
 
+import io.grape.store.apply.UpsertHandler;
+import io.grape.store.apply.UpdateHandler;
+import io.grape.store.apply.ImportHandler;
+import io.grape.store.apply.DeleteHandler;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 
 /** Registers the handler of each write operation. */
-final class WriteHandlers {
+public final class WriteHandlers {
     private WriteHandlers() {}
 
     /** Creates the handlers for one thread. */
-    static HandlerRegistry<WriteHandler> create() {
+    public static HandlerRegistry<WriteHandler> create() {
         return HandlerRegistry.<WriteHandler>builder(Operation.Kind.WRITE)
                 .add(Operation.UPSERT, new UpsertHandler())
                 .add(Operation.UPDATE, new UpdateHandler())

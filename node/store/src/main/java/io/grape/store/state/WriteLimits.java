@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 
 /**
@@ -9,4 +10,4 @@ import io.grape.store.config.NodeLimits;
  * @param maxInFlightBytes maximum size of the commands that are in the log but not yet applied
  * @param disk the free space of the node
  */
-record WriteLimits(NodeLimits node, long maxInFlightBytes, DiskSpaceMonitor disk) {}
+public record WriteLimits(NodeLimits node, long maxInFlightBytes, DiskSpaceMonitor disk) {}

@@ -1,9 +1,8 @@
 /**
- * The replicated state machine: collections, their points and write deduplication.
+ * What the state machines of the metadata group and the data groups share. Start with {@link StateMachine}.
  *
- * <p>The apply thread is the only writer. Queries read catalog snapshots and stores from other threads. Applying an
- * entry is deterministic and does not depend on clocks, randomness or hash iteration order. Consensus and transport
- * are handled elsewhere.
+ * <p>The apply thread is the only writer. Applying an entry is deterministic and does not depend on clocks, randomness
+ * or hash iteration order.
  */
 @NullMarked
 package io.grape.store.state;

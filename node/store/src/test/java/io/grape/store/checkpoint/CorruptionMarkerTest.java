@@ -1,5 +1,8 @@
 package io.grape.store.checkpoint;
 
+import io.grape.store.replica.SimulatedCrashException;
+import io.grape.store.replica.CheckpointReplica;
+import io.grape.store.replica.CheckpointCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.Replies;
+import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;

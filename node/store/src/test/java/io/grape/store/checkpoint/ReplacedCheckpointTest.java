@@ -1,5 +1,7 @@
 package io.grape.store.checkpoint;
 
+import io.grape.store.replica.CheckpointReplica;
+import io.grape.store.replica.CheckpointCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;

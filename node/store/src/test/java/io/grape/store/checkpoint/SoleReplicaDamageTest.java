@@ -1,9 +1,11 @@
 package io.grape.store.checkpoint;
 
+import io.grape.store.replica.CheckpointReplica;
+import io.grape.store.replica.CheckpointCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.store.state.DamagedPoints;
+import io.grape.store.request.DamagedPoints;
 import io.grape.vectors.model.DamagedPointException;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -9,7 +9,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.SessionCancelEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
-import io.grape.store.state.ResponseSender;
+import io.grape.store.request.ResponseSender;
 import io.grape.vectors.query.WorkMeter;
 import java.util.ArrayList;
 import java.util.HashMap;

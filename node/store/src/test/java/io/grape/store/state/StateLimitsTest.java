@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.store.testing.StateMachineFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.schema.Metric;

@@ -1,5 +1,10 @@
 package io.grape.store.state;
 
+import io.grape.codecs.Sequences;
+import io.grape.store.storage.StoreFactory;
+import io.grape.store.request.Replies;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.catalog.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -92,7 +97,7 @@ class StateMachineTest {
     @Test
     void sequenceBeyondWindowIsRejectedAndNotRecorded() {
         apply(requests.create(1, 1, "c", 2, Metric.DOT));
-        long outOfWindow = DeduplicationWindow.LENGTH + 1;
+        long outOfWindow = Sequences.WINDOW + 1;
         apply(requests.upsert(1, outOfWindow, 0, 1, 1, false, new float[] {1, 1}));
         apply(requests.upsert(1, outOfWindow, 1, 1, 1, false, new float[] {1, 1}));
         assertThat(replies)

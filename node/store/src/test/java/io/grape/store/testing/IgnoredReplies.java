@@ -1,7 +1,7 @@
 package io.grape.store.testing;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.state.Replies;
+import io.grape.store.request.Replies;
 
 /** Discards the outcomes of writes. */
 public final class IgnoredReplies implements Replies {

@@ -1,0 +1,159 @@
+package io.grape.store.admission;
+
+import io.grape.store.state.StateMachine;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.request.DamagedPoints;
+import io.grape.store.catalog.Collection;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import io.grape.store.update.CompiledBatch;
+import io.grape.store.update.PointDraft;
+import io.grape.store.update.RewriteBudget;
+import io.grape.vectors.model.DamagedPointException;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.segment.StoreDamage;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Keeps an update that may need a damaged point out of the log, where it would stop the group.
+ *
+ * <p>The operations are tried on each damaged point that they can reach. They must not read a damaged value, and must
+ * either leave the point alone or remove all its damage. No admitted entry therefore changes a point that stays damaged,
+ * so entries that are still in flight cannot invalidate the trial. Each instance checks one request.
+ */
+final class DamageCheck {
+    /** Limit on the reads that look for unknown damage. */
+    private static final long MAX_VERIFIED_BYTES = 16 << 20;
+    /** With more damaged points, every filter is assumed to need one. */
+    private static final int MAX_FILTERED_POINTS = 256;
+
+    private final Collection collection;
+    private final StoreDamage damage;
+    private final StoreView view;
+    private final int featureVersion;
+    private final RewriteBudget budget;
+    private final Row scratch = new Row();
+
+    private DamageCheck(Collection collection, StoreDamage damage, StoreView view, int featureVersion) {
+        this.collection = collection;
+        this.damage = damage;
+        this.view = view;
+        this.featureVersion = featureVersion;
+        this.budget = new RewriteBudget(featureVersion);
+    }
+
+    /**
+     * Checks the operations of one request. May run concurrently with apply.
+     *
+     * @throws GrapeException with {@code DATA_CORRUPT} and the id of the point, or with {@code BACK_PRESSURE}
+     */
+    static void check(List<Update> operations, Collection collection, StateMachine state) {
+        if (!state.toleratesDamage() || !(collection.store() instanceof MappedStore store)) {
+            return;
+        }
+        try (StoreView view = store.newView()) {
+            DamageCheck check =
+                    new DamageCheck(collection, store.points().damage(), view.begin(), state.featureVersion());
+            check.verifyEditedPoints(operations);
+            check.tryOnDamagedPoints(operations);
+        } catch (DamagedPointException needed) {
+            throw DamagedPoints.error(collection, needed);
+        } catch (VectorsException ex) {
+            if (ex.reason() != Reason.STORE_CLOSED && !state.quarantine().enterIfCorrupt(ex)) {
+                throw ex;
+            }
+            // The retry finds the new store, or learns that the collection is dropped or the replica quarantined.
+            throw new GrapeException(ErrorCode.BACK_PRESSURE, "the collection's store is unavailable; retry", ex);
+        }
+    }
+
+    /** Makes the store find damage that nothing has read yet. */
+    private void verifyEditedPoints(List<Update> operations) {
+        Iterator<PointId> ids =
+                operations.stream().flatMap(DamageCheck::editedIds).iterator();
+        for (long bytes = 0; bytes < MAX_VERIFIED_BYTES && ids.hasNext(); ) {
+            int row = find(ids.next());
+            if (row != StoreView.NO_ROW && isIntact(row)) {
+                bytes += scratch.encodedLength();
+            }
+        }
+    }
+
+    /** Returns the listed points whose stored values an operation may read. */
+    private static Stream<PointId> editedIds(Update operation) {
+        return switch (operation) {
+            case Update.IfVersion conditional -> editedIds(conditional.update());
+            case Update.Upsert upsert ->
+                upsert.condition().isAll()
+                        ? Stream.empty()
+                        : upsert.points().stream().map(Point::id);
+            case Update.UpdateVectors update -> update.points().stream().map(Point::id);
+            case Update.Delete _ -> Stream.empty();
+            case Update.Selecting edit ->
+                edit.selector() instanceof Selector.Ids listed ? listed.ids().stream() : Stream.empty();
+        };
+    }
+
+    private boolean isIntact(int row) {
+        try {
+            view.read(row, scratch);
+            return true;
+        } catch (DamagedPointException recordedByStore) {
+            return false;
+        }
+    }
+
+    private void tryOnDamagedPoints(List<Update> operations) {
+        if (damage.isEmpty()) {
+            return;
+        }
+        // Operations that do not fit the schema are rejected here with the error that apply would give.
+        CompiledBatch batch = new CompiledBatch(operations, collection.schema(), featureVersion);
+        batch.listedIds().forEach(id -> tryOn(id, batch));
+        if (!batch.filters().isEmpty()) {
+            List<DamagedPointException> points = collection.store().damagedPoints(MAX_FILTERED_POINTS + 1);
+            if (points.size() > MAX_FILTERED_POINTS) {
+                throw points.getFirst();
+            }
+            points.forEach(point -> tryOn(DamagedPoints.idOf(point), batch));
+        }
+    }
+
+    private void tryOn(PointId id, CompiledBatch batch) {
+        int row = find(id);
+        if (row == StoreView.NO_ROW || !damage.contains(row) || isIntact(row)) {
+            return;
+        }
+        PointDraft draft = new PointDraft(id, view, row, Long.MAX_VALUE, scratch);
+        Iterator<CompiledBatch.Step> steps = batch.steps(draft);
+        while (steps.hasNext()) {
+            long excessBefore = RewriteBudget.excessBytes(draft);
+            try {
+                var _ = steps.next().action().apply(draft);
+            } catch (GrapeException rejection) {
+                // Apply reaches the same rejection without reading any more, and records it for retries.
+                return;
+            }
+            GrapeException exhausted = budget.charge(RewriteBudget.excessBytes(draft) - excessBefore);
+            if (exhausted != null) {
+                throw exhausted;
+            }
+        }
+        if (draft.effect() == PointDraft.Effect.PAYLOAD || draft.effect() == PointDraft.Effect.ROW) {
+            draft.readKeptValues();
+        }
+    }
+
+    private int find(PointId id) {
+        return view.find(id.high(), id.low());
+    }
+}

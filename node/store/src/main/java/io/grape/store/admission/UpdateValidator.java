@@ -1,0 +1,91 @@
+package io.grape.store.admission;
+
+import io.grape.store.state.StateMachine;
+import io.grape.store.request.Rejections;
+import io.grape.store.catalog.Collection;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.model.TextAnalysis;
+import io.grape.model.json.BatchHeap;
+import io.grape.model.json.Input;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.json.UpdateRequests;
+import io.grape.model.log.LogDecoder;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.update.Update;
+import io.grape.model.update.UpdateCost;
+import io.grape.model.update.WriteFilters;
+import io.grape.store.text.TextAnalyzer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.agrona.concurrent.UnsafeBuffer;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Decides whether the operations of an {@code Update} may enter the log. New rules belong here: they bind every client,
+ * and cannot change the meaning of an entry that is already committed.
+ *
+ * <p>Decoding can take long, so the leader calls this class on its admission thread, after {@link WriteValidator} has
+ * accepted the envelope. Thread-safe.
+ */
+public final class UpdateValidator {
+    private final long heapBytes;
+
+    /** Creates a validator for a node with the given maximum heap. Followers are assumed to have as much. */
+    public UpdateValidator(long heapBytes) {
+        this.heapBytes = heapBytes;
+    }
+
+    /**
+     * Checks the operations of one request.
+     *
+     * @param state the group's state, which may change concurrently
+     * @param replicas number of data groups on this node, each of which may be applying an update
+     * @throws GrapeException if the request must be rejected
+     */
+    public void validate(RequestView request, StateMachine state, int replicas) {
+        Collection collection = state.catalog().byId(request.collectionId());
+        if (collection == null) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_COLLECTION, Rejections.unknownCollectionMessage(request.collectionId()));
+        }
+        UpdateDecoder decoder = request.decode(new UpdateDecoder());
+        decoder.skipShards();
+        UnsafeBuffer body = new UnsafeBuffer();
+        decoder.wrapOperations(body);
+        byte[] frame = Objects.requireNonNull(body.byteArray(), "UpdateHandler.validate copies the frame to the heap");
+
+        // Half of the heap is divided among this thread and the groups.
+        long shareBytes = Math.max(BatchHeap.MIN_SHARE_BYTES, heapBytes / 2 / (replicas + 1));
+        long decodedBytes = BatchHeap.estimate(frame, body.wrapAdjustment(), body.capacity(), shareBytes);
+        checkHeap(decodedBytes, shareBytes);
+        JsonNode tree = UpdateBatches.parse(frame, body.wrapAdjustment(), body.capacity());
+        // The rules must see what apply will see.
+        List<Update> operations = LogDecoder.updates(tree);
+        tree.forEach(operation -> UpdateRequests.checkNothingIgnored(Input.of(operation)));
+        checkHeap(decodedBytes + UpdateCost.check(operations), shareBytes);
+        checkFilters(operations, collection.schema());
+        DamageCheck.check(operations, collection, state);
+        // Vectors are checked only in apply, so that a retry of an applied update gets its recorded outcome.
+    }
+
+    private static void checkFilters(List<Update> operations, CollectionSchema schema) {
+        Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
+        WriteFilters.Analyzer analyzer = (options, text) ->
+                analyzers.computeIfAbsent(options, TextAnalyzer::new).queryTokens(text);
+        operations.forEach(operation -> WriteFilters.check(operation, schema, analyzer));
+    }
+
+    private static void checkHeap(long neededBytes, long shareBytes) {
+        if (neededBytes > shareBytes) {
+            throw new GrapeException(
+                    ErrorCode.WRITE_TOO_EXPENSIVE,
+                    "the update needs at least " + neededBytes + " bytes of heap, but the limit is " + shareBytes
+                            + "; send fewer points, ids or values at once, or enlarge the heap of every node");
+        }
+    }
+}

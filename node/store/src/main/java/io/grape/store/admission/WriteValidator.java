@@ -1,0 +1,65 @@
+package io.grape.store.admission;
+
+import io.grape.store.state.WriteLimits;
+import io.grape.store.state.WriteHandlers;
+import io.grape.store.state.WriteHandler;
+import io.grape.store.state.StateMachine;
+import io.grape.store.request.Rejections;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.store.config.NodeLimits;
+
+/** Validates writes before they are appended to the log. Used only by the ingress thread. */
+public final class WriteValidator {
+    private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
+    private final WriteLimits limits;
+
+    /**
+     * Creates a validator.
+     *
+     * @param limits limits on the size of a request
+     * @param maxInFlightBytes maximum size of the commands that are in the log but not yet applied
+     * @param disk the free space of the node
+     */
+    public WriteValidator(NodeLimits limits, long maxInFlightBytes, DiskSpaceMonitor disk) {
+        this.limits = new WriteLimits(limits, maxInFlightBytes, disk);
+    }
+
+    /**
+     * Runs the checks common to all writes, then the handler's. Returns {@code OK} or the error to send to the
+     * client.
+     */
+    @HotPath
+    public ErrorCode validate(RequestView request, StateMachine state) {
+        if (request.length() > MessageLimits.MAX_ENTRY_BYTES) {
+            return tooLarge(request);
+        }
+        if (request.operation().routing() == Operation.Routing.BY_POINT) {
+            int count = request.pointCount();
+            int maxPoints = limits.node().maxBatchPoints();
+            if (count == 0 || count > maxPoints) {
+                return Rejections.invalidBatchSize(request, count, "points", maxPoints);
+            }
+        }
+        if (request.sequence() < 1) {
+            return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);
+        }
+        ErrorCode code = handlers.get(request.operation()).validate(request, state, limits);
+        if (code == ErrorCode.OK) {
+            state.pendingWrites().add(request.length());
+        }
+        return code;
+    }
+
+    private static ErrorCode tooLarge(RequestView request) {
+        return request.reject(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the write needs one log entry of " + request.length() + " bytes, but the maximum is "
+                        + MessageLimits.MAX_ENTRY_BYTES + "; use smaller payloads or vectors");
+    }
+}

@@ -1,0 +1,107 @@
+package io.grape.store.apply;
+
+import io.grape.store.state.WriteLimits;
+import io.grape.store.state.WriteHandler;
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.state.StateMachine;
+import io.grape.store.request.Rejections;
+import io.grape.store.state.GroupCommands;
+import io.grape.store.catalog.Collection;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ImportRowsDecoder;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PointId;
+import io.grape.vectors.model.Row;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Writes rows in their stored form, atomically and without indexing back-pressure. A client can compute checksums, so
+ * the values are checked like any other input.
+ */
+public final class ImportHandler implements WriteHandler {
+    private final ImportRowsDecoder decoder = new ImportRowsDecoder();
+
+    @Override
+    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+        Collection collection = state.catalog().byId(request.collectionId());
+        if (collection == null) {
+            return Rejections.unknownCollection(request);
+        }
+        int count = request.decode(decoder).rowCount();
+        if (count < 1 || count > limits.node().maxBatchPoints()) {
+            return Rejections.invalidBatchSize(
+                    request, count, "rows", limits.node().maxBatchPoints());
+        }
+        // The writes in flight are assumed to have rows of the same size.
+        return StorageAdmission.check(request, state, limits, collection, Math.max(1, request.length() / count));
+    }
+
+    @Override
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
+        Collection collection = state.catalog().byId(request.collectionId());
+        if (collection == null) {
+            outcome.finishRejected(Rejections.unknownCollection(request));
+            return;
+        }
+        DirectBuffer rows = new UnsafeBuffer();
+        request.decode(decoder).wrapRows(rows);
+        ErrorCode ownership;
+        try {
+            ownership = check(rows, collection, state.commands());
+        } catch (GrapeException invalid) {
+            outcome.finishRejected(invalid);
+            return;
+        }
+        if (ownership != ErrorCode.OK) {
+            outcome.finishOwnershipError(ownership);
+            return;
+        }
+        long sizeBefore = collection.store().size();
+        write(rows, collection, state.commands(), index);
+        outcome.finish(
+                decoder.rowCount(),
+                decoder.rowCount() - (int) (collection.store().size() - sizeBefore));
+    }
+
+    /** Returns whether the group may write the rows, or throws if one is invalid. */
+    private ErrorCode check(DirectBuffer rows, Collection collection, GroupCommands commands) {
+        RowValidator validator = new RowValidator(collection.columns());
+        Row row = new Row();
+        int count = 0;
+        for (int offset = 0; offset < rows.capacity(); offset += row.encodedLength()) {
+            if (!row.decode(rows, offset, rows.capacity() - offset)) {
+                throw ModelException.badRequest(
+                        "the row at offset " + offset + " is truncated or fails its checksum; verify the backup");
+            }
+            validator.check(row);
+            ErrorCode code = commands.checkOwnership(collection.id(), row.idHigh(), row.idLow());
+            if (code != ErrorCode.OK) {
+                return code;
+            }
+            count++;
+        }
+        Checks.range("rowCount", decoder.rowCount(), count, count);
+        return ErrorCode.OK;
+    }
+
+    private static void write(DirectBuffer rows, Collection collection, GroupCommands commands, long index) {
+        Row row = new Row();
+        List<PointId> tracked = new ArrayList<>();
+        for (int offset = 0; row.decode(rows, offset, rows.capacity() - offset); offset += row.encodedLength()) {
+            // The source's versions could exceed those that this group assigns later.
+            collection.store().put(row.version(commands.versionOf(collection.id(), row.idHigh(), row.idLow(), index)));
+            commands.recordWrite(collection.id(), row.idHigh(), row.idLow(), row.valueBytes());
+            if (commands.tracksChanges()) {
+                tracked.add(new PointId(row.idHigh(), row.idLow()));
+            }
+        }
+        collection.store().publish();
+        tracked.forEach(id -> commands.onPointChanged(collection.id(), id.high(), id.low(), index));
+    }
+}

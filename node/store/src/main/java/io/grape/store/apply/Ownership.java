@@ -1,0 +1,52 @@
+package io.grape.store.apply;
+
+import io.grape.store.state.GroupCommands;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import java.util.BitSet;
+
+/** Checks that a group owns every point or shard that a write lists. */
+final class Ownership {
+    /** The table epoch of a retry whose earlier attempt may already be in the log. */
+    private static final long CHECK_AT_APPLY_ONLY = 0;
+
+    private Ownership() {}
+
+    /** Like {@link #check}, but accepts a retry that must reach the log to learn the outcome of an earlier attempt. */
+    @HotPath
+    static ErrorCode checkBeforeAppend(RequestView request, GroupCommands group) {
+        return request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
+    }
+
+    /**
+     * Returns {@code OK}, or {@code NOT_OWNER} or {@code MIGRATING} for the first point that the group cannot write.
+     */
+    @HotPath
+    static ErrorCode check(RequestView request, GroupCommands group) {
+        int collectionId = request.collectionId();
+        int count = request.pointCount();
+        for (int i = 0; i < count; i++) {
+            ErrorCode code = group.checkOwnership(collectionId, request.idHigh(i), request.idLow(i));
+            if (code != ErrorCode.OK) {
+                return code;
+            }
+        }
+        return ErrorCode.OK;
+    }
+
+    /** Returns {@code OK}, or the error for the first shard that the group cannot write. */
+    static ErrorCode check(RequestView request, BitSet shards, GroupCommands group) {
+        if (shards.length() > group.shardCount()) {
+            return request.reject(
+                    ErrorCode.MALFORMED_MESSAGE,
+                    "the request names shard " + (shards.length() - 1) + ", but the cluster has " + group.shardCount()
+                            + " shards; correct the client's encoder");
+        }
+        return shards.stream()
+                .mapToObj(group::checkShard)
+                .filter(code -> code != ErrorCode.OK)
+                .findFirst()
+                .orElse(ErrorCode.OK);
+    }
+}

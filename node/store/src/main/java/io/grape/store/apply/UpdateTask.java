@@ -1,0 +1,242 @@
+package io.grape.store.apply;
+
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.request.UpdateCounts;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.GroupCommands;
+import io.grape.store.state.EntryTask;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.catalog.Collection;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.store.index.PayloadSearcher;
+import io.grape.store.update.CompiledBatch;
+import io.grape.store.update.PointDraft;
+import io.grape.store.update.RewriteBudget;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Applies one {@code Update} entry in slices. A dry run finds any error and the space needed, so a rejected entry
+ * changes nothing. A second run repeats the same steps and writes the results, which are published together.
+ *
+ * <p>Apart from the request, the task holds one point and at most two bits per row. Apply thread only.
+ */
+final class UpdateTask implements EntryTask {
+    /** Work per slice, in bytes of payload processed. */
+    private static final int SLICE_COST = 128 << 10;
+
+    /** Cost of starting or finishing a point or running a step, apart from the payload. */
+    private static final int STEP_COST = 64;
+
+    private enum Phase {
+        DRY_RUN,
+        WRITE,
+        DONE
+    }
+
+    private final CompiledBatch batch;
+    private final BitSet shards;
+    private final StorageAllowance allowance;
+    private final Collection collection;
+    private final long index;
+    private final StateMachine state;
+    private final WriteDeduplicator outcome;
+    private final Row scratch = new Row();
+    private final RoaringBitmap candidateRows = new RoaringBitmap();
+    private final RoaringBitmap changedRows = new RoaringBitmap();
+    private final Iterator<Filter> filters;
+    private final RewriteBudget budget;
+
+    private Phase phase = Phase.DRY_RUN;
+    private Iterator<PointId> listedIds;
+    private IntIterator rows = candidateRows.getIntIterator();
+    private @Nullable PointDraft draft;
+    private Iterator<CompiledBatch.Step> steps = Collections.emptyIterator();
+    private @Nullable GrapeException error;
+    private @Nullable PointId errorId;
+    private long requiredBytes;
+    private long changed;
+    private int inserted;
+    private int replaced;
+
+    UpdateTask(
+            CompiledBatch batch,
+            BitSet shards,
+            StorageAllowance allowance,
+            Collection collection,
+            long index,
+            StateMachine state,
+            WriteDeduplicator outcome) {
+        this.batch = batch;
+        this.shards = shards;
+        this.allowance = allowance;
+        this.collection = collection;
+        this.index = index;
+        this.state = state;
+        this.outcome = outcome;
+        budget = new RewriteBudget(state.featureVersion());
+        filters = batch.filters().iterator();
+        listedIds = batch.listedIds().iterator();
+    }
+
+    @Override
+    public boolean runSlice() {
+        if (filters.hasNext()) {
+            addCandidates(filters.next());
+            return false;
+        }
+        for (long cost = 0; cost < SLICE_COST && phase != Phase.DONE; cost += STEP_COST) {
+            PointDraft current = draft;
+            if (current == null) {
+                startNextPoint();
+            } else {
+                cost += phase == Phase.DRY_RUN ? checkWithinBudget(current) : write(current);
+            }
+        }
+        return phase == Phase.DONE;
+    }
+
+    /** An index only narrows the rows to test, so its progress cannot affect the result. */
+    private void addCandidates(Filter filter) {
+        CollectionStore store = collection.store();
+        try (PayloadSearcher searcher =
+                store.payloadIndex().searcher(store.writerView(), collection.schema(), WorkMeter.UNLIMITED)) {
+            candidateRows.or(searcher.select(filter).candidates());
+        }
+        rows = candidateRows.getIntIterator();
+    }
+
+    private void startNextPoint() {
+        StoreView view = collection.store().writerView();
+        if (listedIds.hasNext()) {
+            PointId id = listedIds.next();
+            if (isTargeted(id)) {
+                start(id, view, view.find(id.high(), id.low()));
+            } else {
+                error = new GrapeException(
+                        ErrorCode.MALFORMED_MESSAGE,
+                        "point " + id + " is not in the request's shards; correct the client's encoder");
+                finishDryRun();
+            }
+        } else if (rows.hasNext()) {
+            int row = rows.next();
+            if (view.isLive(row)) {
+                PointId id = new PointId(view.idHigh(row), view.idLow(row));
+                if (isTargeted(id) && !batch.listedIds().contains(id)) {
+                    start(id, view, row);
+                }
+            }
+        } else if (phase == Phase.DRY_RUN) {
+            finishDryRun();
+        } else {
+            collection.store().publish();
+            state.addUpdatedBytes(requiredBytes);
+            outcome.finish(new UpdateCounts(Math.clamp(changed, 0, Integer.MAX_VALUE), inserted, replaced));
+            phase = Phase.DONE;
+        }
+    }
+
+    private boolean isTargeted(PointId id) {
+        return shards.get(state.commands().shardOf(collection.id(), id.high(), id.low()));
+    }
+
+    private void start(PointId id, StoreView view, int row) {
+        if (budget.isEnforced() || precedesError(id)) {
+            long version = state.commands().versionOf(collection.id(), id.high(), id.low(), index);
+            draft = new PointDraft(id, view, row, version, scratch);
+            steps = batch.steps(draft);
+        }
+    }
+
+    /** Replicas may hold their rows in different orders, so they all report the error of the lowest id. */
+    private boolean precedesError(PointId id) {
+        return errorId == null || id.compareTo(errorId) < 0;
+    }
+
+    /** An exhausted budget takes precedence over the errors of points, not all of which have been found yet. */
+    private long checkWithinBudget(PointDraft point) {
+        long excessBefore = RewriteBudget.excessBytes(point);
+        long cost = check(point);
+        GrapeException exhausted = budget.charge(RewriteBudget.excessBytes(point) - excessBefore);
+        if (exhausted != null) {
+            error = exhausted;
+            finishDryRun();
+        }
+        return cost;
+    }
+
+    /** Runs the point's next step or measures its result, and returns the cost. */
+    private long check(PointDraft point) {
+        try {
+            if (steps.hasNext()) {
+                count(steps.next().action().apply(point));
+                return point.finishStep();
+            }
+            requiredBytes += point.requiredBytes(collection.schema());
+            if (point.effect() != PointDraft.Effect.NONE && point.row() != StoreView.NO_ROW) {
+                changedRows.add(point.row());
+            }
+        } catch (GrapeException rejection) {
+            if (precedesError(point.id())) {
+                error = rejection;
+                errorId = point.id();
+            }
+        }
+        draft = null;
+        return point.finishStep() + scratch.encodedLength();
+    }
+
+    private void count(CompiledBatch.Outcome result) {
+        changed += result == CompiledBatch.Outcome.SKIPPED ? 0 : 1;
+        inserted += result == CompiledBatch.Outcome.INSERTED ? 1 : 0;
+        replaced += result == CompiledBatch.Outcome.REPLACED ? 1 : 0;
+    }
+
+    private void finishDryRun() {
+        GrapeException rejection = error != null ? error : allowance.check(requiredBytes, state.updatedBytes());
+        if (rejection != null) {
+            outcome.finishRejected(rejection);
+            phase = Phase.DONE;
+            return;
+        }
+        listedIds = batch.listedIds().iterator();
+        rows = changedRows.getIntIterator();
+        phase = Phase.WRITE;
+    }
+
+    /** Runs the point's next step or stores its result, and returns the cost. */
+    private long write(PointDraft point) {
+        if (steps.hasNext()) {
+            var _ = steps.next().action().apply(point);
+            return point.finishStep();
+        }
+        draft = null;
+        PointId id = point.id();
+        PointDraft.Effect effect = point.effect();
+        switch (effect) {
+            case NONE -> {
+                return 0;
+            }
+            case DELETE -> collection.store().delete(id.high(), id.low());
+            case PAYLOAD -> collection.store().setPayload(point.toRow());
+            case ROW -> collection.store().put(point.toRow());
+        }
+        int bytes = effect == PointDraft.Effect.DELETE ? 0 : scratch.encodedLength();
+        GroupCommands commands = state.commands();
+        commands.recordWrite(collection.id(), id.high(), id.low(), bytes);
+        if (commands.tracksChanges()) {
+            commands.onPointChanged(collection.id(), id.high(), id.low(), index);
+        }
+        return bytes;
+    }
+}

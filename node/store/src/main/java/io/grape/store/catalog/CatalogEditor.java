@@ -1,0 +1,230 @@
+package io.grape.store.catalog;
+
+import io.grape.store.request.Rejections;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.log.LogDecoder;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorColumn;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the catalog revision that one request produces, without changing any state. Methods throw
+ * {@link GrapeException} if the change is not allowed. Deterministic, and not thread-safe.
+ */
+public final class CatalogEditor {
+    /** Maximum size of one encoded definition, and of a request that changes the catalog. */
+    public static final int MAX_DEFINITION_BYTES = 1 << 20;
+    /** Maximum size of all definitions. A new group receives them in one log entry. */
+    static final int MAX_CATALOG_BYTES = 8 << 20;
+
+    private static final int MAX_SCHEMA_CHANGES = 512;
+
+    private final Catalog base;
+    private final long revision;
+    private final int maxCollections;
+    private final Map<Integer, CollectionDefinition> changed = new TreeMap<>();
+    private final Map<Integer, Collection> unchanged = new TreeMap<>();
+    private int nextCollectionId;
+    private long changedBytes;
+    private int result = 1;
+
+    public CatalogEditor(Catalog base, long revision, int maxCollections) {
+        this.base = base;
+        this.revision = revision;
+        this.maxCollections = maxCollections;
+        this.nextCollectionId = base.nextCollectionId();
+        base.all().forEach(collection -> unchanged.put(collection.id(), collection));
+    }
+
+    /** Creates a collection. Unless {@code mustBeNew}, a matching existing one is accepted. */
+    public void create(String name, CollectionSchema schema, boolean mustBeNew) {
+        Collection existing = base.byName(name);
+        if (existing != null && existing.name().equals(name) && !mustBeNew) {
+            if (satisfies(existing.schema(), schema)) {
+                result = existing.id();
+                return;
+            }
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "collection '" + name + "' already exists with a different schema: it has "
+                            + describe(existing.schema()) + ", and the request has " + describe(schema)
+                            + "; use the same parameters, choose another name, or drop the collection");
+        }
+        checkUnused(name, "cannot create");
+        if (base.size() >= maxCollections) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_LIMIT,
+                    "cannot create '" + name + "': the cluster has " + base.size() + " collections and the maximum is "
+                            + maxCollections + "; drop a collection or raise limits.max-collections");
+        }
+        put(new CollectionDefinition(nextCollectionId, name, List.of(), schema.version(1), revision));
+        result = nextCollectionId++;
+    }
+
+    public void drop(int id) {
+        unchanged.remove(definition(id).id());
+    }
+
+    public void rename(int id, String name) {
+        CollectionDefinition old = definition(id);
+        if (!old.name().equals(name)) {
+            checkUnused(name, "cannot rename '" + old.name() + "' to");
+            put(old.name(name));
+        }
+    }
+
+    public void alter(int id, List<SchemaChange> changes) {
+        Checks.range("number of schema changes", changes.size(), 0, MAX_SCHEMA_CHANGES);
+        CollectionDefinition old = definition(id);
+        CollectionSchema schema = old.schema();
+        for (SchemaChange change : changes) {
+            schema = change.applyTo(schema);
+        }
+        if (!schema.equals(old.schema())) {
+            put(old.schema(schema.version(schema.version() + 1)));
+        }
+    }
+
+    public void updateAliases(List<AliasAction> actions) {
+        Map<String, Integer> targets = new TreeMap<>();
+        base.all()
+                .forEach(collection ->
+                        collection.definition().aliases().forEach(alias -> targets.put(alias, collection.id())));
+        for (AliasAction action : actions) {
+            switch (action) {
+                case AliasAction.Create(String alias, String name) -> {
+                    Collection target = base.byName(name);
+                    if (target == null || !target.name().equals(name)) {
+                        throw new GrapeException(
+                                ErrorCode.UNKNOWN_COLLECTION,
+                                "collection " + Checks.quote(name)
+                                        + " does not exist; an alias must point at a collection's own name");
+                    }
+                    targets.put(alias, target.id());
+                }
+                case AliasAction.Delete(String alias) -> targets.remove(alias);
+                case AliasAction.Rename(String alias, String newAlias) -> {
+                    Integer id = targets.remove(alias);
+                    if (id == null) {
+                        throw new GrapeException(
+                                ErrorCode.UNKNOWN_COLLECTION,
+                                "alias " + Checks.quote(alias) + " does not exist; check the name or create it");
+                    }
+                    targets.put(newAlias, id);
+                }
+            }
+        }
+        Map<Integer, List<String>> aliasesById = new HashMap<>();
+        targets.forEach((alias, id) ->
+                aliasesById.computeIfAbsent(id, _ -> new ArrayList<>()).add(alias));
+        for (Collection collection : base.all()) {
+            if (targets.containsKey(collection.name())) {
+                checkUnused(collection.name(), "cannot create alias");
+            }
+            List<String> aliases = aliasesById.getOrDefault(collection.id(), List.of());
+            if (!aliases.equals(collection.definition().aliases())) {
+                put(collection.definition().aliases(aliases));
+            }
+        }
+    }
+
+    /** Returns the number to reply with: the collection id after {@link #create}, otherwise 1. */
+    public int result() {
+        return result;
+    }
+
+    /** Returns the new revision, or null if nothing changed. */
+    public @Nullable CatalogEntry finish() {
+        long bytes = changedBytes;
+        for (Collection collection : unchanged.values()) {
+            bytes += Integer.BYTES + collection.encodedDefinition().length;
+        }
+        checkSize("all collection definitions", bytes, MAX_CATALOG_BYTES);
+        return changed.isEmpty() && unchanged.size() == base.size()
+                ? null
+                : new CatalogEntry(
+                        revision, nextCollectionId, List.copyOf(changed.values()), List.copyOf(unchanged.keySet()));
+    }
+
+    public static void checkSize(String subject, long bytes, int maxBytes) {
+        if (bytes > maxBytes) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_LIMIT,
+                    subject + " would take " + bytes + " bytes, but the maximum is " + maxBytes
+                            + "; use less metadata, or fewer stop words or aliases");
+        }
+    }
+
+    private void put(CollectionDefinition definition) {
+        byte[] encoded = CatalogCodec.encodeDefinition(definition.revision(revision));
+        checkSize("the definition of '" + definition.name() + "'", encoded.length, MAX_DEFINITION_BYTES);
+        changedBytes += Integer.BYTES + encoded.length;
+        unchanged.remove(definition.id());
+        // Keep exactly what data groups and restarted replicas will decode.
+        changed.put(definition.id(), LogDecoder.definition(encoded));
+    }
+
+    private CollectionDefinition definition(int id) {
+        Collection collection = base.byId(id);
+        if (collection == null) {
+            throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Rejections.unknownCollectionMessage(id));
+        }
+        return collection.definition();
+    }
+
+    private void checkUnused(String name, String action) {
+        Collection owner = base.byName(name);
+        if (owner != null) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    action + " '" + name + "', which already exists; choose another name or "
+                            + (owner.name().equals(name)
+                                    ? "drop that collection"
+                                    : "delete that alias of '" + owner.name() + "'"));
+        }
+    }
+
+    /**
+     * Returns whether a schema has everything that was requested. It may have more, so that an application can
+     * create a collection and then alter it on every start.
+     */
+    private static boolean satisfies(CollectionSchema actual, CollectionSchema requested) {
+        for (VectorColumn column : requested.columns()) {
+            VectorColumn existing = actual.findColumn(column.name());
+            if (existing == null
+                    || !existing.spec().options(column.spec().options()).equals(column.spec())) {
+                return false;
+            }
+        }
+        return actual.indexes().entrySet().containsAll(requested.indexes().entrySet())
+                && actual.metadata()
+                        .properties()
+                        .containsAll(requested.metadata().properties())
+                && (requested.defaultEf() == 0 || requested.defaultEf() == actual.defaultEf());
+    }
+
+    private static String describe(CollectionSchema schema) {
+        VectorColumn vector = schema.denseDefault();
+        boolean isSimple = vector != null
+                && CollectionSchema.of(vector.spec().dimension(), vector.spec().metric())
+                        .equals(schema.version(0));
+        if (vector != null && isSimple) {
+            return "dimension " + vector.spec().dimension() + " and metric "
+                    + vector.spec().metric().name().toLowerCase(Locale.ROOT);
+        }
+        String json = CatalogCodec.encodeSchema(schema);
+        return json.length() > 300 ? json.substring(0, 300) + "..." : json;
+    }
+}

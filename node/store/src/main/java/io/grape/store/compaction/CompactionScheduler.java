@@ -1,0 +1,319 @@
+package io.grape.store.compaction;
+
+import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.checkpoint.StoreOpener;
+import io.grape.store.recovery.CheckpointRecovery;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.codecs.GrapeException;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.CompactionRequests;
+import io.grape.store.request.DamagedPoints;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.state.StateMachine;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.StoreCompaction;
+import io.grape.vectors.model.DamagedPointException;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reclaims space from overwritten and deleted points, one store per group at a time.
+ *
+ * <p>When {@link CompactionPolicy} or a client asks for it, {@link StoreCompaction} copies the live rows to a new store
+ * between batches of entries, limited by {@link CompactionThrottle}. The new store replaces the old one once its
+ * indexes have caught up. {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
+ *
+ * <p>Replicas compact independently at {@linkplain CompactionWindow staggered times}. Compaction changes neither the
+ * state hash nor exact query results. After a crash it starts over, because no checkpoint references the new store.
+ *
+ * <p>Confined to the apply thread, except for {@link #directories}.
+ */
+public final class CompactionScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(CompactionScheduler.class);
+
+    private static final long REQUEST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Maximum wait for the new store's id map, after which the apply thread builds it. */
+    private static final long ID_MAP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long MAX_UNINDEXED_ROWS = 1_024;
+
+    private static final long RETRY_DELAY_NS = TimeUnit.MINUTES.toNanos(10);
+    /** Maximum wait for indexing to make progress, after which the store is replaced regardless. */
+    private static final long CUTOVER_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
+
+    private final StateMachine machine;
+    private final StoreOpener opener;
+    private final CheckpointDirectory directory;
+    private final NanoClock clock;
+    private final RetiredStores retiredStores;
+    private final CompactionWindow window;
+    private final CompactionPolicy policy;
+    private final Runnable releaseJournalSpace;
+
+    /** Directories of compacted stores that may not have been deleted yet. */
+    private final List<Path> replaced = new ArrayList<>();
+
+    private @Nullable Job activeJob;
+    private CompactionRequests.@Nullable Request request;
+    private boolean isCheckpointRequested;
+    private long nextRequestPollNs;
+    private long nextCheckNs;
+    private long minIndexLag;
+    private long lastProgressNs;
+    private volatile @Nullable String targetDirectory;
+
+    private record Job(
+            int collectionId,
+            MappedStore source,
+            MappedStore target,
+            StoreCompaction compaction,
+            CompactionThrottle throttle,
+            long startNs) {}
+
+    /**
+     * @param retiredStores closes the stores that the state machine discards
+     * @param releaseJournalSpace deletes the journal's spare segments; called for each forced compaction
+     */
+    public CompactionScheduler(
+            StateMachine machine,
+            StoreOpener opener,
+            CheckpointDirectory directory,
+            NanoClock clock,
+            RetiredStores retiredStores,
+            CompactionWindow window,
+            Runnable releaseJournalSpace) {
+        this.releaseJournalSpace = releaseJournalSpace;
+        this.window = window;
+        this.retiredStores = retiredStores;
+        this.machine = machine;
+        this.opener = opener;
+        this.directory = directory;
+        this.clock = clock;
+        this.nextCheckNs = clock.nanoTime();
+        this.nextRequestPollNs = nextCheckNs;
+        this.policy = new CompactionPolicy(nextCheckNs);
+    }
+
+    /** Returns the directory names of all open stores. Thread-safe. */
+    public Set<String> directories() {
+        Set<String> names = new HashSet<>();
+        // Read this first: it is cleared only after the target store has joined the catalog or been retired.
+        String inProgress = targetDirectory;
+        if (inProgress != null) {
+            names.add(inProgress);
+        }
+        for (CollectionStore store : machine.storesById().values()) {
+            if (store instanceof MappedStore mapped) {
+                names.add(mapped.directoryName());
+            }
+        }
+        // Read these last: a store is registered as retired before it leaves the catalog.
+        names.addAll(retiredStores.directories());
+        return names;
+    }
+
+    /** Performs a bounded amount of compaction work. Call between entries. */
+    public int doWork() {
+        long nowNs = clock.nanoTime();
+        Job job = activeJob;
+        try {
+            if (job != null) {
+                return advance(job, nowNs);
+            }
+            if (request != null || machine.compactionRequests().hasPending()) {
+                return serveRequest(nowNs);
+            }
+            return nowNs - nextCheckNs < 0 ? 0 : startIfDue(nowNs);
+        } catch (DamagedPointException damage) {
+            // The store has recorded the point, and is not due again while that is damaged.
+            Collection requested = request == null ? null : machine.catalog().byId(request.collectionId());
+            if (request != null && requested != null) {
+                request.outcome().completeExceptionally(DamagedPoints.error(requested, damage));
+            }
+            abort();
+            return 1;
+        } catch (VectorsException ex) {
+            if (!machine.quarantine().enterIfCorrupt(ex)) {
+                LOG.warn("Compaction failed and will be retried: error=\"{}\"", ex.getMessage());
+            }
+            if (request != null) {
+                request.outcome()
+                        .completeExceptionally(new GrapeException(
+                                CheckpointRecovery.codeOf(ex.reason()), String.valueOf(ex.getMessage()), ex));
+            }
+            abort();
+            nextCheckNs = nowNs + RETRY_DELAY_NS;
+            return 1;
+        }
+    }
+
+    /** Returns whether a client waits for a checkpoint to delete files, and clears that condition. */
+    public boolean takeCheckpointRequest() {
+        boolean wasRequested = isCheckpointRequested;
+        isCheckpointRequested = false;
+        return wasRequested;
+    }
+
+    /** Starts the next forced compaction, or completes the current one once the old files are gone. */
+    private int serveRequest(long nowNs) {
+        if (nowNs - nextRequestPollNs < 0 || !retiredStores.isEmpty()) {
+            return 0;
+        }
+        nextRequestPollNs = nowNs + REQUEST_POLL_NS;
+        replaced.removeIf(Files::notExists);
+        if (request != null && replaced.isEmpty()) {
+            request.outcome().complete(true);
+        }
+        if (request != null && !request.outcome().isDone()) {
+            return 0;
+        }
+        request = machine.compactionRequests().next();
+        Collection collection = request == null ? null : machine.catalog().byId(request.collectionId());
+        if (collection != null && collection.store() instanceof MappedStore mapped) {
+            releaseJournalSpace.run();
+            if (StoreCompaction.hasGarbage(mapped.points())) {
+                mapped.disk().refresh();
+                requireSpace(mapped, mapped.points().liveBytes());
+                start(collection.id(), mapped, nowNs);
+            } else {
+                // The checkpoint after an earlier compaction may have failed.
+                isCheckpointRequested = !replaced.isEmpty();
+            }
+        }
+        return 1;
+    }
+
+    private int startIfDue(long nowNs) {
+        replaced.removeIf(Files::notExists);
+        nextCheckNs = window.nextStartNs(nowNs);
+        // The new store could get the same directory name as a store that is still closing.
+        if (!retiredStores.isEmpty()) {
+            return 0;
+        }
+        for (Collection collection : machine.catalog().all()) {
+            if (collection.store() instanceof MappedStore mapped
+                    && policy.isDue(mapped.points(), machine.commands().tracksChanges(), nowNs)
+                    && mapped.disk().fitsCompaction(mapped.points().liveBytes())) {
+                start(collection.id(), mapped, nowNs);
+                return 1;
+            }
+        }
+        return 0;
+    }
+
+    private static void requireSpace(MappedStore source, long bytes) {
+        if (!source.disk().fitsCompaction(bytes)) {
+            throw new VectorsException(
+                    Reason.DISK_FULL, "copying the live points " + source.disk().describeShortage(bytes));
+        }
+    }
+
+    private void start(int collectionId, MappedStore source, long nowNs) {
+        PointStore points = source.points();
+        long startSequence = StoreCompaction.startSequence(points);
+
+        StoreSection section =
+                new StoreSection(collectionId, -startSequence, StoreCompaction.targetManifest(points), new int[0][]);
+        if (section.directoryName().equals(source.directoryName())) {
+            // Garbage implies a write since the last compaction. Continuing would delete the source.
+            throw new IllegalStateException("cannot compact " + points.directory() + " into itself");
+        }
+        targetDirectory = section.directoryName();
+        if (!(opener.open(directory.prepareStorePath(section.directoryName()), section)
+                instanceof MappedStore target)) {
+            throw new IllegalStateException("collection " + collectionId + " does not have a file-backed store");
+        }
+        target.setDamagePolicy(directory.damage());
+        StoreCompaction compaction = new StoreCompaction(points, target.points());
+        minIndexLag = Long.MAX_VALUE;
+        activeJob = new Job(
+                collectionId,
+                source,
+                target,
+                compaction,
+                new CompactionThrottle(nowNs, compaction.sourceWrites()),
+                nowNs);
+        LOG.info(
+                "Compaction started: collection={} rows={} liveRows={}",
+                collectionId,
+                points.rowCount(),
+                points.size());
+    }
+
+    private int advance(Job job, long nowNs) {
+        Collection collection = machine.catalog().byId(job.collectionId());
+        if (collection == null
+                || !collection.store().equals(job.source())
+                || !job.target().points().damage().isEmpty()) {
+            abort();
+            return 1;
+        }
+        if (!job.compaction().isReady() && nowNs - job.startNs() < ID_MAP_TIMEOUT_NS) {
+            return 0;
+        }
+        int budget = job.throttle().acquire(nowNs, job.compaction().sourceWrites());
+        if (budget == 0) {
+            return 0;
+        }
+        if (!job.target().points().columns().equals(job.source().points().columns())) {
+            job.target().setColumns(job.source().points().columns());
+        }
+        job.target().payloadIndex().define(collection.schema());
+        requireSpace(
+                job.source(),
+                job.source().points().liveBytes() - job.target().points().liveBytes());
+        if (!job.compaction().copy(budget)) {
+            return 1;
+        }
+        // Compare the backlogs, because the old store also has unindexed rows when writes outpace indexing.
+        long extraUnindexed = job.target().unindexedRows() - job.source().unindexedRows();
+        long extraPending = job.target().payloadIndex().pendingRows()
+                - job.source().payloadIndex().pendingRows();
+        long indexLag = Math.max(extraUnindexed, extraPending);
+        if (indexLag < minIndexLag) {
+            minIndexLag = indexLag;
+            lastProgressNs = nowNs;
+        }
+        if (indexLag > MAX_UNINDEXED_ROWS && nowNs - lastProgressNs < CUTOVER_TIMEOUT_NS) {
+            return 0;
+        }
+        job.compaction().finish();
+        machine.replaceStore(collection, job.target());
+        activeJob = null;
+        targetDirectory = null;
+        replaced.add(job.source().points().directory());
+        policy.onCompacted(nowNs);
+        LOG.info(
+                "Compaction finished: collection={} rows={} durationMs={}",
+                job.collectionId(),
+                job.target().points().rowCount(),
+                TimeUnit.NANOSECONDS.toMillis(nowNs - job.startNs()));
+        return 1;
+    }
+
+    /** Aborts the running compaction, if any. The next checkpoint deletes its files. */
+    public void abort() {
+        Job job = activeJob;
+        // A request without an outcome starts again.
+        request = null;
+        activeJob = null;
+        if (job != null) {
+            retiredStores.beforeDiscard(job.target());
+            retiredStores.discard(job.target());
+        }
+        targetDirectory = null;
+    }
+}

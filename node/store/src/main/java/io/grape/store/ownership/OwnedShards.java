@@ -1,0 +1,493 @@
+package io.grape.store.ownership;
+
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.DigestMarkDecoder;
+import io.grape.codecs.sbe.DigestResultDecoder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.GroupMigrationAction;
+import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
+import io.grape.codecs.sbe.ImportChunkDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardHash;
+import io.grape.shards.ShardTable;
+import io.grape.shards.load.ShardCounters;
+import io.grape.shards.migration.MigrationGuards;
+import io.grape.shards.migration.MigrationLimits;
+import io.grape.shards.migration.group.ChunkHeader;
+import io.grape.shards.migration.group.GroupShards;
+import io.grape.shards.migration.group.ShardAccess;
+import io.grape.shards.migration.group.ShardChanges;
+import io.grape.shards.migration.group.ShardViews;
+import io.grape.store.digest.ConsistencyCheckListener;
+import io.grape.store.migration.SealedState;
+import io.grape.store.migration.ShardDigest;
+import io.grape.store.migration.ShardRows;
+import io.grape.store.migration.StagedShards;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.state.EntryTask;
+import io.grape.store.state.GroupCommands;
+import io.grape.store.migration.GroupRows;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which shards a data group owns, exports or imports, as determined by its own log. Checks writes against that
+ * ownership and applies migration commands. {@link OwnedShardsCodec} specifies the serialized form.
+ *
+ * <p>Only the apply thread modifies this object; any thread may read it. Ownership changes are published as immutable
+ * snapshots. {@link #ownershipVersion} acts as a seqlock: it is odd while a shard's rows are being published or hidden, so
+ * that a search can detect an inconsistent read.
+ */
+public final class OwnedShards implements GroupCommands {
+    /** Maximum number of migration commands per log entry, which keeps an entry within 2 KiB. */
+    public static final int MAX_COMMANDS_PER_ENTRY = 30;
+
+    /**
+     * Low bits of a point version that hold the log index (about 17 trillion entries). The high bits hold the shard
+     * epoch.
+     */
+    private static final int INDEX_BITS = 44;
+
+    private final int shardBits;
+    private final ShardRows shardRows;
+    private final StagedShards staged;
+    private final GroupShards shards;
+    private final AtomicReferenceArray<ShardViews> views;
+    private final Map<Integer, byte[]> sealedStates = new ConcurrentHashMap<>();
+    private final ImportChunkDecoder chunk = new ImportChunkDecoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final UnsafeBuffer chunkRows = new UnsafeBuffer(new byte[0]);
+    private final AtomicLongArray stagedBytes;
+    private final ShardCounters counters;
+    private final long[] epochs;
+    private final OwnershipHash hash;
+    /** Whether any shard has changed owner. Until then, computing a version needs no epoch lookup. */
+    private boolean hasMigrated;
+
+    private @Nullable GroupRows rows;
+    private volatile ReadableShards readableShards = ReadableShards.NONE;
+    private volatile long ownershipVersion;
+    private @Nullable EntryTask task;
+    private long chunksHash;
+    private Set<Integer> migratedShards = Set.of();
+    private ConsistencyCheckListener checkListener = ConsistencyCheckListener.NONE;
+
+    /** Creates the state with the shards that the initial table assigns to the group. */
+    public OwnedShards(int groupId, ShardTable initialTable) {
+        this(groupId, initialTable, MigrationLimits.DEFAULT, MigrationGuards.ALL);
+    }
+
+    /** Creates the state with the given limits and safety guards. Only simulations change them. */
+    public OwnedShards(int groupId, ShardTable initialTable, MigrationLimits limits, MigrationGuards guards) {
+        int shardCount = initialTable.shardCount();
+        shardBits = Integer.numberOfTrailingZeros(shardCount);
+        shardRows = new ShardRows(shardBits);
+        staged = new StagedShards(shardRows);
+        shards = new GroupShards(shardCount, limits.maxHeapChanges(), staged, guards);
+        views = new AtomicReferenceArray<>(shardCount);
+        stagedBytes = new AtomicLongArray(shardCount);
+        counters = new ShardCounters(shardCount);
+        epochs = new long[shardCount];
+        hash = new OwnershipHash(shards, epochs);
+        for (int shard = 0; shard < shardCount; shard++) {
+            epochs[shard] = initialTable.shardEpoch(shard);
+            if (initialTable.groupOf(shard) == groupId) {
+                shards.assignInitialShard(shard);
+            }
+        }
+        publishAll();
+    }
+
+    @Override
+    public void bind(GroupRows groupRows) {
+        rows = groupRows;
+        staged.bind(groupRows);
+    }
+
+    @Override
+    public int shardCount() {
+        return 1 << shardBits;
+    }
+
+    @Override
+    @HotPath
+    public int shardOf(int collectionId, long idHigh, long idLow) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
+    }
+
+    /** Returns whether the group owns a shard, sealed or not. */
+    @HotPath
+    public boolean owns(int shard) {
+        return shards.access(shard) != ShardAccess.NOT_OWNED;
+    }
+
+    /** Returns the shards that this group's searches cover. Every change produces a new instance. */
+    @HotPath
+    public ReadableShards readableShards() {
+        return readableShards;
+    }
+
+    /** Returns a version that changes whenever the rows of a shard are added or removed by an ownership change. */
+    @HotPath
+    public long ownershipVersion() {
+        return ownershipVersion;
+    }
+
+    /** Returns whether the version indicates an ownership change in progress. */
+    @HotPath
+    public static boolean isChanging(long ownershipVersion) {
+        return (ownershipVersion & 1) != 0;
+    }
+
+    /** Returns a shard's migration state for the coordinator. Thread-safe. */
+    public ShardViews views(int shard) {
+        return views.get(shard);
+    }
+
+    /** Returns the points of an exporting shard that changed after the given index. Thread-safe. */
+    public ShardChanges changesAfter(int shard, long index) {
+        return shards.changesAfter(shard, index);
+    }
+
+    /** Returns the store of a {@link ShardChanges#spillId}, or null if it has been discarded. Thread-safe. */
+    public @Nullable CollectionStore spillStore(int spillId) {
+        return rows().staging().all().get(spillId);
+    }
+
+    /** Returns the encoded {@link SealedState} of a shard, or null if it is not sealed. Thread-safe. */
+    public byte @Nullable [] sealedState(int shard) {
+        return sealedStates.get(shard);
+    }
+
+    @Override
+    @HotPath
+    public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
+        return checkShard(shardOf(collectionId, idHigh, idLow));
+    }
+
+    @Override
+    @HotPath
+    public ErrorCode checkShard(int shard) {
+        return switch (shards.access(shard)) {
+            case OWNED -> ErrorCode.OK;
+            case SEALED -> ErrorCode.MIGRATING;
+            case NOT_OWNED -> ErrorCode.NOT_OWNER;
+        };
+    }
+
+    /** Combines the shard epoch with the log index, so that a later owner always assigns higher versions. */
+    @Override
+    @HotPath
+    public long versionOf(int collectionId, long idHigh, long idLow, long index) {
+        return hasMigrated ? versionOf(epochs[shardOf(collectionId, idHigh, idLow)], index) : index;
+    }
+
+    @Override
+    public long versionBase(int shard) {
+        return versionOf(epochs[shard], 0);
+    }
+
+    /** Returns the version of a point written at the given shard epoch and log index. */
+    @HotPath
+    public static long versionOf(long shardEpoch, long index) {
+        return ((shardEpoch - ShardTable.FIRST_EPOCH) << INDEX_BITS) | index;
+    }
+
+    /** Extracts the log index from a version. It refers to the log of the group that owned the point at the time. */
+    public static long indexOf(long version) {
+        return version & ((1L << INDEX_BITS) - 1);
+    }
+
+    /** Returns the last epoch that this group recorded for a shard. Apply thread only. */
+    public long shardEpoch(int shard) {
+        return epochs[shard];
+    }
+
+    @Override
+    @HotPath
+    public boolean tracksChanges() {
+        return shards.isExporting();
+    }
+
+    @Override
+    public void onPointChanged(int collectionId, long idHigh, long idLow, long index) {
+        shards.recordChange(shardOf(collectionId, idHigh, idLow), collectionId, idHigh, idLow, index);
+    }
+
+    @Override
+    @HotPath
+    public void recordWrite(int collectionId, long idHigh, long idLow, int bytes) {
+        counters.recordWrite(shardOf(collectionId, idHigh, idLow), bytes);
+    }
+
+    /** Returns the per-shard load counters. */
+    @HotPath
+    public ShardCounters counters() {
+        return counters;
+    }
+
+    @Override
+    public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
+        migratedShards = Set.of();
+        if (templateId == GroupMigrationCommandDecoder.TEMPLATE_ID) {
+            Map<Integer, ShardMigrationCommand> commands = ShardMigrationCommand.read(payload, offset, length);
+            hash.subtract(commands.keySet());
+            task = start(ShardMigrationCommand.action(payload, offset), commands, index)
+                    .thenRun(() -> publish(commands.keySet()));
+            return true;
+        }
+        if (templateId == ImportChunkDecoder.TEMPLATE_ID) {
+            chunk.wrapAndApplyHeader(payload, offset, header);
+            hash.subtract(Set.of(chunk.shard()));
+            onChunk();
+            publish(Set.of(chunk.shard()));
+            return true;
+        }
+        if (templateId == DigestMarkDecoder.TEMPLATE_ID) {
+            checkListener.onMark(index, rows().catalog(), this::owns);
+            return true;
+        }
+        if (templateId == DigestResultDecoder.TEMPLATE_ID) {
+            checkListener.onLeaderResult(new DigestResultDecoder().wrapAndApplyHeader(payload, offset, header));
+            return true;
+        }
+        return false;
+    }
+
+    /** Sets the listener that enables consistency checks. Call before the first entry is applied. */
+    public void setCheckListener(ConsistencyCheckListener listener) {
+        checkListener = listener;
+    }
+
+    /** Returns the shards gained or lost by the last command, for which change subscribers must switch logs. */
+    @Override
+    public Set<Integer> migratedShards() {
+        return migratedShards;
+    }
+
+    @Override
+    public @Nullable EntryTask takeTask() {
+        EntryTask taken = task;
+        task = null;
+        return taken;
+    }
+
+    private EntryTask start(GroupMigrationAction action, Map<Integer, ShardMigrationCommand> commands, long index) {
+        return switch (action) {
+            case SEAL -> seal(commands, index);
+            case OWN -> own(commands, index);
+            case DROP -> drop(commands);
+            default ->
+                () -> {
+                    commands.forEach((shard, command) -> applyCommand(action, shard, command, index));
+                    return true;
+                };
+        };
+    }
+
+    private void applyCommand(GroupMigrationAction action, int shard, ShardMigrationCommand command, long index) {
+        long id = command.migrationId();
+        switch (action) {
+            case IMPORT_BEGIN -> {
+                shards.beginImport(shard, id);
+                stagedBytes.set(shard, 0);
+            }
+            case EXPORT_BEGIN -> shards.beginExport(shard, id);
+            case VERIFY -> shards.verify(shard, id, command.sealedIndex(), command.sealedDigest());
+            // OPEN is proposed only after the source has released the shard.
+            case OPEN -> shards.open(shard, id, true);
+            case PURGE -> shards.purge(shard, id);
+            case CLEAN -> {
+                if (shards.abort(shard, id)) {
+                    sealedStates.remove(shard);
+                }
+            }
+            default ->
+                throw new IllegalStateException("entry " + index + " has an unknown migration action: " + action);
+        }
+    }
+
+    private GroupRows rows() {
+        GroupRows bound = rows;
+        if (bound == null) {
+            throw new IllegalStateException("bind() has not been called");
+        }
+        return bound;
+    }
+
+    private EntryTask seal(Map<Integer, ShardMigrationCommand> commands, long index) {
+        Map<Integer, ShardDigest> digests = new TreeMap<>();
+        // Excludes sealed shards, so that a duplicate command scans no rows.
+        commands.keySet().stream()
+                .filter(shard -> shards.access(shard) == ShardAccess.OWNED)
+                .forEach(shard -> digests.put(shard, new ShardDigest()));
+        if (digests.isEmpty()) {
+            return () -> true;
+        }
+        SealedState state = SealedState.of(rows());
+        byte[] encoded = state.encode();
+        return shardRows
+                .digest(rows().catalog(), digests)
+                .thenRun(() -> digests.forEach((shard, digest) -> {
+                    long migrationId =
+                            Objects.requireNonNull(commands.get(shard)).migrationId();
+                    if (shards.seal(shard, migrationId, index, state.digest(digest))) {
+                        sealedStates.put(shard, encoded);
+                    }
+                }));
+    }
+
+    /** OWN is proposed only after the metadata group has committed the migration. */
+    private EntryTask own(Map<Integer, ShardMigrationCommand> commands, long index) {
+        Map<Integer, Long> migrationIds = new TreeMap<>();
+        commands.forEach((shard, command) -> migrationIds.put(shard, command.migrationId()));
+        migrationIds.entrySet().removeIf(entry -> !shards.mayOwn(entry.getKey(), entry.getValue(), true));
+        return staged.install(migrationIds.keySet(), index).thenRun(() -> {
+            beginChange();
+            migratedShards = shards.takeOwnership(migrationIds, true);
+            migratedShards.forEach(shard -> updateEpoch(shard, commands));
+            endChange();
+        });
+    }
+
+    /** Deletes migrated shards, which the destination has verified twice by now. Reads see them until the last slice. */
+    private EntryTask drop(Map<Integer, ShardMigrationCommand> commands) {
+        Map<Integer, ShardMigrationCommand> dropped = new TreeMap<>(commands);
+        dropped.entrySet()
+                .removeIf(entry ->
+                        !shards.mayDrop(entry.getKey(), entry.getValue().migrationId()));
+        return shardRows.delete(rows().catalog(), dropped.keySet()).thenRun(() -> {
+            beginChange();
+            dropped.forEach((shard, command) -> {
+                shards.drop(shard, command.migrationId(), command.otherGroup());
+                sealedStates.remove(shard);
+                updateEpoch(shard, commands);
+            });
+            // Ownership ends first, so that a lookup cannot mistake a deleted row for an absent point.
+            rows().catalog().all().forEach(collection -> collection.store().publish());
+            migratedShards = Set.copyOf(dropped.keySet());
+            endChange();
+        });
+    }
+
+    private void updateEpoch(int shard, Map<Integer, ShardMigrationCommand> commands) {
+        epochs[shard] = Objects.requireNonNull(commands.get(shard)).shardEpoch();
+        hasMigrated = true;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+    private void beginChange() {
+        ownershipVersion++;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+    private void endChange() {
+        publishReadable();
+        ownershipVersion++;
+    }
+
+    /** Returns the size of the chunks staged for an incoming shard. Thread-safe. */
+    public long stagedBytes(int shard) {
+        return stagedBytes.get(shard);
+    }
+
+    @Override
+    @HotPath
+    public long incomingBytes() {
+        return staged.bytes();
+    }
+
+    /** Returns the number of staged points of a collection. Thread-safe. */
+    public long incomingRows(int collectionId) {
+        return staged.rowCount(collectionId);
+    }
+
+    private void onChunk() {
+        ChunkHeader chunkHeader = new ChunkHeader(
+                chunk.migrationId(),
+                chunk.shard(),
+                chunk.from(),
+                chunk.to(),
+                chunk.attempt(),
+                chunk.number(),
+                chunk.rowCount(),
+                chunk.isEnd() == BooleanType.TRUE,
+                (int) chunk.crc());
+        chunk.wrapRowBytes(chunkRows);
+        shards.importChunk(chunkHeader, chunkRows, 0, chunkRows.capacity());
+        stagedBytes.getAndAdd(chunk.shard(), chunkRows.capacity());
+        chunksHash = chunksHash * 31 + chunkHeader.crc();
+    }
+
+    private void publish(Set<Integer> changed) {
+        changed.forEach(shard -> views.set(shard, shards.views(shard)));
+        publishReadable();
+        hash.add(changed, chunksHash);
+    }
+
+    private void publishAll() {
+        // Most shards have equal views, so share one instance among them.
+        Map<ShardViews, ShardViews> interned = new HashMap<>();
+        ShardViews last = null;
+        for (int shard = 0; shard < shardCount(); shard++) {
+            if (last == null || !shards.haveSameIdleState(shard - 1, shard)) {
+                last = interned.computeIfAbsent(shards.views(shard), view -> view);
+            }
+            views.set(shard, last);
+        }
+        publishReadable();
+        hash.recompute(chunksHash);
+    }
+
+    private void publishReadable() {
+        ReadableShards next = ReadableShards.of(shards, shardCount());
+        if (!next.equals(readableShards)) {
+            readableShards = next;
+        }
+    }
+
+    @Override
+    public byte[] save() {
+        return OwnedShardsCodec.encode(
+                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), staged.encode(), sealedStates));
+    }
+
+    /**
+     * Starts an ownership change that lasts until {@link #onLoaded}, because the stores and the shard set may not match
+     * in between.
+     */
+    @Override
+    public void load(byte[] state) {
+        beginChange();
+        OwnedShardsCodec.State saved = OwnedShardsCodec.decode(state, shardCount());
+        System.arraycopy(saved.epochs(), 0, epochs, 0, epochs.length);
+        hasMigrated = Arrays.stream(epochs).anyMatch(epoch -> epoch > ShardTable.FIRST_EPOCH);
+        chunksHash = saved.chunksHash();
+        shards.decode(new UnsafeBuffer(saved.shards()), 0, saved.shards().length);
+        staged.decode(new UnsafeBuffer(saved.staged()), 0, saved.staged().length);
+        sealedStates.clear();
+        sealedStates.putAll(saved.sealedStates());
+        publishAll();
+    }
+
+    @Override
+    public void onLoaded() {
+        endChange();
+    }
+
+    @Override
+    public long hash() {
+        return hash.value();
+    }
+}

@@ -1,0 +1,80 @@
+package io.grape.store.replica;
+
+import io.grape.store.snapshot.SnapshotSendLimiter;
+import io.grape.store.snapshot.SnapshotBlockCache;
+import io.grape.platform.CpuAffinity;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Threads and buffers that a node's groups share for checkpoints and snapshots. Sharing bounds resource use when many
+ * groups checkpoint at once, as they do on shutdown.
+ *
+ * <p>Thread-safe. Close it after the groups.
+ */
+public final class CheckpointResources implements AutoCloseable {
+    /** Maximum number of concurrent checkpoint writes, and separately of verifications. */
+    static final int CONCURRENCY = 4;
+
+    private static final long IDLE_TIMEOUT_S = 5;
+
+    private final SnapshotSendLimiter sendLimiter;
+    private final Map<Integer, SnapshotBlockCache> blockCaches = new ConcurrentHashMap<>();
+    private final ExecutorService writers;
+    private final ExecutorService verifiers;
+
+    /**
+     * @param sendLimiter node-wide limits on sending snapshots
+     * @param name prefix for thread names
+     */
+    public CheckpointResources(SnapshotSendLimiter sendLimiter, String name) {
+        this.sendLimiter = sendLimiter;
+
+        // Keep these threads alive, because starting one would block the apply thread that submits the task.
+        this.writers = Executors.newFixedThreadPool(CONCURRENCY, CpuAffinity.unboundThreads(name + "-checkpoints"));
+        this.verifiers = newOnDemandPool(CONCURRENCY, name + "-verifier");
+    }
+
+    /** Creates a pool whose threads start on demand and exit when idle. */
+    public static ExecutorService newOnDemandPool(int count, String name) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                count,
+                count,
+                IDLE_TIMEOUT_S,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                CpuAffinity.unboundThreads(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    SnapshotSendLimiter sendLimiter() {
+        return sendLimiter;
+    }
+
+    /** Returns the block cache of a pipeline, which only that pipeline's thread may use. */
+    SnapshotBlockCache blockCache(int pipelineId) {
+        return blockCaches.computeIfAbsent(pipelineId, _ -> new SnapshotBlockCache(sendLimiter.maxStreams()));
+    }
+
+    Executor writers() {
+        return writers;
+    }
+
+    Executor verifiers() {
+        return verifiers;
+    }
+
+    /** Shuts the pools down without waiting, since each group has already awaited its own tasks. */
+    @Override
+    public void close() {
+        writers.shutdown();
+        verifiers.shutdown();
+    }
+}

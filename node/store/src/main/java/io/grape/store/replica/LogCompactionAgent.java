@@ -1,0 +1,57 @@
+package io.grape.store.replica;
+
+import io.grape.store.snapshot.SnapshotWorker;
+import io.grape.store.snapshot.GroupSnapshots;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.journal.GroupLog;
+import io.grape.raft.journal.Journal;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Exposes new checkpoints to the Raft core, compacts the log that they cover, and releases the files that a finished
+ * repair makes obsolete. Runs on the pipeline thread.
+ */
+final class LogCompactionAgent implements Agent {
+    private final RaftGroup group;
+    private final Journal journal;
+    private final GroupLog log;
+    private final GroupSnapshots snapshots;
+    private final DiscardedReplicas discarded;
+    private final SnapshotWorker worker;
+    private final NanoClock clock;
+    private final int minFreeBatchBytes;
+
+    LogCompactionAgent(
+            RaftGroup group,
+            Journal journal,
+            GroupLog log,
+            GroupSnapshots snapshots,
+            DiscardedReplicas discarded,
+            SnapshotWorker worker,
+            NanoClock clock) {
+        this.group = group;
+        this.journal = journal;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.discarded = discarded;
+        this.worker = worker;
+        this.clock = clock;
+        // The snapshot marker is small, but the batch must keep enough space for the next Raft event.
+        this.minFreeBatchBytes = journal.remainingBatchBytes() / 2;
+    }
+
+    @Override
+    @HotPath
+    public int doWork() {
+        discarded.deleteIfRepaired(worker);
+        boolean hasCapacity = journal.remainingBatchBytes() > minFreeBatchBytes;
+        return snapshots.poll(group, journal, log, hasCapacity, clock.nanoTime());
+    }
+
+    @Override
+    public String roleName() {
+        return "compaction";
+    }
+}

@@ -1,0 +1,65 @@
+package io.grape.store.request;
+
+import io.grape.store.state.StateMachine;
+import io.grape.store.catalog.Collection;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.vectors.model.DamagedPointException;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Describes the points of a sole replica that have a damaged vector or payload. Thread-safe. */
+public final class DamagedPoints {
+    private static final int MAX_LISTED_POINTS = 10;
+    private static final String REMEDY = "overwrite or delete it by id, drop the collection, or stop the node and"
+            + " salvage the data with 'grape recover'";
+
+    private DamagedPoints() {}
+
+    /** Returns the error for a request that needs a damaged point of a collection. */
+    public static GrapeException error(Collection collection, DamagedPointException damage) {
+        return new GrapeException(
+                ErrorCode.DATA_CORRUPT,
+                "point " + idOf(damage) + " in collection '" + collection.name()
+                        + "' is damaged and has no other replica; " + REMEDY + ". Cause: " + damage.getMessage(),
+                damage);
+    }
+
+    /** Returns the message of an {@link #error} without the path of the file, or nothing for any other message. */
+    public static Optional<String> withoutFile(String message) {
+        int remedy = message.indexOf(REMEDY);
+        return remedy < 0 ? Optional.empty() : Optional.of(message.substring(0, remedy + REMEDY.length()));
+    }
+
+    /** Returns the id of the damaged point. */
+    public static PointId idOf(DamagedPointException damage) {
+        return new PointId(damage.idHigh(), damage.idLow());
+    }
+
+    /** Names the live points of a replica's collection that are known to be damaged, if there are any. */
+    public static Optional<String> describe(StateMachine state, Collection collection) {
+        try {
+            List<DamagedPointException> points = collection.store().damagedPoints(MAX_LISTED_POINTS + 1);
+            return points.isEmpty() ? Optional.empty() : Optional.of(describe(collection, points));
+        } catch (VectorsException ex) {
+            if (ex.reason() != Reason.STORE_CLOSED && !state.quarantine().enterIfCorrupt(ex)) {
+                throw ex;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static String describe(Collection collection, List<DamagedPointException> points) {
+        String ids = points.stream()
+                .limit(MAX_LISTED_POINTS)
+                .map(damage -> idOf(damage).toString())
+                .collect(Collectors.joining(", "));
+        return "collection '" + collection.name() + "' has damaged points with ids " + ids
+                + (points.size() > MAX_LISTED_POINTS ? " and more" : "")
+                + "; overwrite or delete them by id, or use 'grape recover'";
+    }
+}

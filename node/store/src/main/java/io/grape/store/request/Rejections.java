@@ -1,0 +1,122 @@
+package io.grape.store.request;
+
+import io.grape.store.catalog.Collection;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.Sequences;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.vectors.model.VectorValidator;
+import java.nio.ByteOrder;
+
+/**
+ * Builds the rejections that several handlers share. Each method {@linkplain RequestView#reject records a message} on
+ * the request and returns the error code. The methods allocate, so call them only after a check has failed.
+ */
+public final class Rejections {
+    private Rejections() {}
+
+    /** Rejects a request for a collection that does not exist. */
+    public static ErrorCode unknownCollection(RequestView request) {
+        return request.reject(ErrorCode.UNKNOWN_COLLECTION, unknownCollectionMessage(request.collectionId()));
+    }
+
+    public static String unknownCollectionMessage(int id) {
+        return "no collection has id " + id + "; it may have been dropped, so look it up by name again or create it";
+    }
+
+    /** Rejects vectors whose dimension differs from the collection's. */
+    public static ErrorCode dimensionMismatch(RequestView request, int dimension, Collection collection) {
+        if (collection.dimension() == 0) {
+            return request.reject(
+                    ErrorCode.UNKNOWN_VECTOR,
+                    "collection '" + collection.name()
+                            + "' has no dense default vector; use a query or update that names a vector");
+        }
+        return request.reject(
+                ErrorCode.DIMENSION_MISMATCH,
+                "the request has vectors of " + dimension + " dimensions, but collection '" + collection.name()
+                        + "' expects " + collection.dimension()
+                        + "; check that the same embedding model is used for the whole collection");
+    }
+
+    /** Rejects a number of search results that is out of range. */
+    public static ErrorCode invalidK(RequestView request, int k, int maxK) {
+        return request.reject(
+                ErrorCode.INVALID_K,
+                "k is " + k + ", but must be between 1 and " + maxK
+                        + (k < 1
+                                ? "; request at least one result"
+                                : maxK < MessageLimits.MAX_K
+                                        ? "; lower k or raise limits.max-k"
+                                        : "; lower k, or scroll to read more points"));
+    }
+
+    /** Rejects an empty or oversized batch of {@code items}, such as "points". */
+    public static ErrorCode invalidBatchSize(RequestView request, int count, String items, int max) {
+        String actual = "the request is for " + count + " " + items;
+        if (count < 1) {
+            return request.reject(ErrorCode.EMPTY_BATCH, actual + "; specify between 1 and " + max);
+        }
+        return request.reject(
+                ErrorCode.BATCH_TOO_LARGE,
+                actual + ", but the maximum is " + max + "; use smaller batches or raise limits.max-batch-points");
+    }
+
+    /** Rejects a read of points that do not fit in one reply. */
+    public static ErrorCode replyTooLarge(RequestView request, int points, int length, int maxLength) {
+        return request.reject(
+                ErrorCode.BATCH_TOO_LARGE,
+                "the response for " + points + " points needs at least " + length + " bytes, but the maximum is "
+                        + maxLength + "; request fewer points or omit their vectors");
+    }
+
+    /** Rejects a value that the wire protocol does not allow. */
+    public static ErrorCode fieldTooSmall(RequestView request, String field, long value, long min) {
+        return request.reject(
+                ErrorCode.MALFORMED_MESSAGE,
+                field + " is " + value + ", but must be at least " + min + "; correct the client's encoder");
+    }
+
+    public static ErrorCode sequenceOutOfWindow(RequestView request) {
+        return request.reject(
+                ErrorCode.SEQUENCE_OUT_OF_WINDOW,
+                "sequence " + request.sequence() + " is more than " + Sequences.WINDOW
+                        + " ahead of acknowledgedThrough " + request.acknowledgedThrough()
+                        + "; wait for earlier writes and acknowledge them");
+    }
+
+    /**
+     * Rejects a vector that failed {@linkplain VectorValidator validation}.
+     *
+     * @param subject identifies the vector to the user, such as "point 17"
+     * @param offset offset of the vector in the request's buffer
+     */
+    public static ErrorCode invalidVector(RequestView request, String subject, int offset, Collection collection) {
+        for (int i = 0; i < collection.dimension(); i++) {
+            float value = request.buffer().getFloat(offset + i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
+            if (!Float.isFinite(value)) {
+                return request.reject(
+                        ErrorCode.NOT_FINITE,
+                        subject + " has " + value + " at index " + i
+                                + ", but all components must be finite; check the source of the vector");
+            }
+        }
+        double squaredNorm = new VectorValidator().squaredNorm(request.buffer(), offset, collection.dimension());
+        return request.reject(
+                ErrorCode.NOT_FINITE,
+                subject + " has norm " + norm(squaredNorm) + ", but the maximum is "
+                        + norm(VectorValidator.MAX_SQUARED_NORM) + "; scale it down");
+    }
+
+    /** Names a point by id. Its position would mislead, because the client splits batches between groups. */
+    public static String describePoint(RequestView request, int point) {
+        long high = request.idHigh(point);
+        long low = request.idLow(point);
+        return "point " + new PointId(high, low);
+    }
+
+    private static float norm(double squaredNorm) {
+        return (float) Math.sqrt(squaredNorm);
+    }
+}

@@ -1,0 +1,17 @@
+package io.grape.store.snapshot;
+
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.storage.CollectionStore;
+import java.util.Map;
+
+/**
+ * A received snapshot that is ready to replace the current state.
+ *
+ * @param manifest the manifest, with local directory names
+ * @param stores the open stores, by collection id
+ */
+public record PreparedState(CheckpointManifest manifest, Map<Integer, CollectionStore> stores) {
+    public void close() {
+        stores.values().forEach(CollectionStore::discard);
+    }
+}

@@ -1,0 +1,81 @@
+package io.grape.store.storage;
+
+import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.vectors.model.DamagedPointException;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records whether the local replica of a group is known to be corrupt.
+ *
+ * <p>Once the local replica is quarantined, it does not apply entries, serve requests, write checkpoints, exchange
+ * snapshots or seek leadership. It is deleted once its leader has removed it from the group. Otherwise the next start
+ * discards its stores, unless only its log is corrupt. Thread-safe.
+ */
+public final class Quarantine {
+    private final AtomicReference<@Nullable FaultException> cause = new AtomicReference<>();
+    private volatile Listener listener = (_, _) -> {};
+
+    /** Receives the first corruption. */
+    @FunctionalInterface
+    public interface Listener {
+        /** Reports a corruption, which affects either the stores or only the log. */
+        void onQuarantined(FaultException corruption, boolean affectsStores);
+    }
+
+    /** Sets the callback for the first corruption. It runs on the detecting thread and must not block. */
+    public void setListener(Listener newListener) {
+        listener = newListener;
+    }
+
+    /**
+     * Returns whether a failure or one of its causes reports corruption. If so, quarantines the local replica, unless
+     * the corruption is a damaged point that its store tolerates.
+     */
+    public boolean enterIfCorrupt(Throwable failure) {
+        for (Throwable link = failure; link != null; link = link.getCause()) {
+            if (link instanceof DamagedPointException) {
+                return true;
+            }
+            if ((link instanceof VectorsException stored && stored.reason() == Reason.CORRUPT_FILE)
+                    || (link instanceof FaultException fault && fault.code() == ErrorCode.DATA_CORRUPT)) {
+                enter(String.valueOf(link.getMessage()));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Quarantines the local replica. Only the first reason is kept. */
+    public void enter(String reason) {
+        activate(reason, true);
+    }
+
+    /** Quarantines a replica that cannot read or apply its next log entry. Its checkpoints remain valid. */
+    public void enterForCorruptEntry(String reason) {
+        activate(reason, false);
+    }
+
+    private void activate(String reason, boolean affectsStores) {
+        var corruption = new FaultException(FaultException.Severity.FAIL_GROUP, ErrorCode.DATA_CORRUPT, reason, null);
+        if (cause.compareAndSet(null, corruption)) {
+            listener.onQuarantined(corruption, affectsStores);
+        }
+    }
+
+    /** Returns whether the local replica is quarantined. */
+    @HotPath
+    public boolean isActive() {
+        return cause.get() != null;
+    }
+
+    /** Returns why the local replica is quarantined, or an empty string if it is not. */
+    public String reason() {
+        FaultException corruption = cause.get();
+        return corruption == null ? "" : String.valueOf(corruption.getMessage());
+    }
+}

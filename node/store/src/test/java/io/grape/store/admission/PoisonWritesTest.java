@@ -1,0 +1,165 @@
+package io.grape.store.admission;
+
+import io.grape.store.catalog.CatalogCost;
+import static io.grape.model.filter.Filter.field;
+import static io.grape.model.update.Selector.ids;
+import static io.grape.model.update.Selector.where;
+import static io.grape.store.admission.LeaderFixture.THREAD;
+import static io.grape.store.admission.LeaderFixture.array;
+import static io.grape.store.admission.LeaderFixture.deleteAny;
+import static io.grape.store.admission.LeaderFixture.encode;
+import static io.grape.store.admission.LeaderFixture.zigzag;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Collections.nCopies;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.codecs.FeatureVersion;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.Trees;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Writes that would take minutes, or the whole heap, if they were applied naively. */
+class PoisonWritesTest {
+    private LeaderFixture leader;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        leader = new LeaderFixture(directory);
+    }
+
+    @AfterEach
+    void close() {
+        leader.close();
+    }
+
+    @Test
+    void longTextThatAlmostMatchesEverywhereIsApplied() {
+        leader.store(1, "{\"a\":\"" + "a".repeat(4_000_000) + "\"}");
+
+        assertThat(leader.submit(Update.delete(where(field("a").text("a".repeat(999_998) + "ba")))))
+                .isEqualTo("0");
+        assertThat(leader.submit(Update.delete(where(field("a").text("a".repeat(1_000_000))))))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void objectForEachOfTwoMillionElementsIsRejectedWithoutBeingBuilt() {
+        leader.store(1, array(2_000_000, _ -> "0"));
+        long before = THREAD.getCurrentThreadAllocatedBytes();
+
+        assertThat(leader.submit(Update.setPayload(ids(1), Map.of()).at("a[]"))).isEqualTo("VALIDATION_FAILED");
+        assertThat(THREAD.getCurrentThreadAllocatedBytes() - before).isLessThan(150L << 20);
+    }
+
+    @Test
+    void equalityAndRangeConditionsAreNotCapped() {
+        leader.store(1, array(500_000, _ -> "0"));
+
+        assertThat(leader.submit(deleteAny(
+                        9_999,
+                        i -> i % 2 == 0 ? field("a").eq(i + 1) : field("a").gt(i))))
+                .isEqualTo("0");
+    }
+
+    @Test
+    void expensiveConditionsAreCappedBeforeTheLog() {
+        Filter text = field("a").text("x");
+        assertThat(leader.submit(deleteAny(32, _ -> text))).isEqualTo("0");
+
+        assertThat(List.of(
+                        deleteAny(33, _ -> text),
+                        deleteAny(257, i -> field("a[].b").gt(i)),
+                        deleteAny(257, _ -> Filter.not(field("a").startsWith("x"))),
+                        deleteAny(129, i -> field("a").nested(field("b").eq(i))),
+                        deleteAny(65, _ -> field("a").gt(Instant.EPOCH)),
+                        deleteAny(1, _ -> field("a").phrase("a-".repeat(300))),
+                        deleteAny(1, _ -> zigzag(2_000)),
+                        Update.deletePayload(ids(1), nCopies(257, "a[].b").toArray(String[]::new)),
+                        Update.upsert(nCopies(33, Point.of(1))).condition(text)))
+                .allSatisfy(update -> assertThat(leader.submit(update))
+                        .startsWith("refused WRITE_TOO_EXPENSIVE")
+                        .contains("maximum is 256"));
+        assertThat(leader.submit(encode(nCopies(33, Update.delete(where(text))))))
+                .startsWith("refused");
+        assertThat(leader.submit(Update.upsert(nCopies(6_000, Point.of(1)))
+                        .condition(Filter.anyOf(nCopies(9_000, Filter.hasId(1))))))
+                .contains("list fewer points");
+    }
+
+    @Test
+    void conditionsOnDifferentPointsDoNotAddUp() {
+        assertThat(leader.submit(encode(IntStream.range(0, 100)
+                        .mapToObj(id -> Update.upsert(Point.of(id).vector("payload", 1))
+                                .condition(field("a").text("x")))
+                        .toList())))
+                .isEqualTo("100");
+    }
+
+    @Test
+    void treeThatWouldFillTheHeapIsRefusedBeforeItIsBuilt() {
+        byte[] emptyMaps = new byte[4_000_000];
+        Arrays.fill(emptyMaps, (byte) 0xA0);
+        byte[] packedPayload = Trees.toCbor(
+                Trees.object().put("payload", array(1_000_000, _ -> "{}").getBytes(UTF_8)));
+
+        for (byte[] operations : List.of(emptyMaps, packedPayload)) {
+            assertThat(leader.submit(UpdateBatches.join(List.of(operations))))
+                    .startsWith("refused WRITE_TOO_EXPENSIVE")
+                    .contains("heap");
+        }
+    }
+
+    @Test
+    void rewritingIsBoundedFromItsFeatureVersion() {
+        leader.store(1, "{\"a\":\"" + "a".repeat(1 << 20) + "\"}");
+        byte[] increments = encode(nCopies(70, Update.increment(ids(1), "n", 1)));
+        assertThat(leader.submit(increments)).isEqualTo("70");
+
+        leader.activate(FeatureVersion.RELEASE_0_3);
+
+        assertThat(leader.submit(increments)).isEqualTo("WRITE_TOO_EXPENSIVE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void exhaustedBudgetIsReportedWhateverTheOrderOfTheRows(boolean isReversed) {
+        leader.activate(FeatureVersion.RELEASE_0_3);
+        IntStream.range(0, 200)
+                .map(i -> isReversed ? 199 - i : i)
+                .forEach(id -> leader.store(id, id == 0 ? "{\"n\":true}" : "{}"));
+        Selector all = where(Filter.all());
+
+        assertThat(leader.submit(encode(List.of(
+                        Update.increment(all, "n", 1),
+                        Update.overwritePayload(all, Map.of("a", "a".repeat(1 << 20)))))))
+                .isEqualTo("WRITE_TOO_EXPENSIVE");
+    }
+
+    @Test
+    void catalogCannotGrowWithoutBound() {
+        CollectionSchema large = CollectionSchema.empty().metadata(Payloads.parse(array(60_000, _ -> "0")));
+        leader.activate(FeatureVersion.RELEASE_0_3);
+
+        assertThat(leader.create("first", large)).isEqualTo("2");
+        assertThat(leader.create("second", large)).isEqualTo("COLLECTION_LIMIT");
+        assertThatThrownBy(() -> CatalogCost.checkChanges(512, 1 << 20)).hasMessageContaining("is 32");
+    }
+}

@@ -1,0 +1,204 @@
+package io.grape.store.apply;
+
+import io.grape.store.testing.StateMachineFixture;
+import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.CatalogEntry;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
+import io.grape.codecs.sbe.AlterCollectionEncoder;
+import io.grape.codecs.sbe.CreateCollectionEncoder;
+import io.grape.codecs.sbe.ImportRowsEncoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.RenameCollectionEncoder;
+import io.grape.codecs.sbe.UpdateAliasesEncoder;
+import io.grape.codecs.sbe.UpdateEncoder;
+import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.json.Trees;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.json.UpdateCodec;
+import io.grape.store.request.Requests;
+import io.grape.store.request.UpsertView;
+import io.grape.vectors.model.Row;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Records how a release encodes and applies log entries. Each line of a golden log has three columns, separated by tabs: a
+ * command for {@link #encode}, the entry (deflated, in Base64), and the outcome. In a command, {@code <<text*N>>} repeats text.
+ *
+ * <p>{@link #main} fills in the last two columns. Run it with the classes of the release, never those of a later build.
+ */
+final class GoldenLog implements AutoCloseable {
+    private static final Pattern REPETITION = Pattern.compile("<<(.*?)\\*(\\d+)>>");
+    private static final int COLLECTION = 1;
+
+    private final StateMachineFixture replica;
+
+    GoldenLog(Path directory) {
+        replica = new StateMachineFixture(directory, 10);
+    }
+
+    /** Rewrites the golden log at the first path, using the empty directory at the second. */
+    public static void main(String[] paths) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (GoldenLog log = new GoldenLog(Path.of(paths[1]))) {
+            for (String line : Files.readAllLines(Path.of(paths[0]))) {
+                String command = line.split("\t")[0];
+                byte[] frame = log.encode(REPETITION
+                        .matcher(command)
+                        .replaceAll(match ->
+                                Matcher.quoteReplacement(match.group(1).repeat(Integer.parseInt(match.group(2))))));
+                String entry = Base64.getEncoder()
+                        .encodeToString(new DeflaterInputStream(new ByteArrayInputStream(frame)).readAllBytes());
+                lines.add(String.join("\t", command, entry, log.apply(entry)));
+            }
+        }
+        Files.write(Path.of(paths[0]), lines);
+    }
+
+    /** Applies an entry, and returns the reply with hashes of the replicated state and the definitions. */
+    String apply(String entry) throws IOException {
+        byte[] frame = new InflaterInputStream(
+                        new ByteArrayInputStream(Base64.getDecoder().decode(entry)))
+                .readAllBytes();
+        String reply = replica.apply(new UnsafeBuffer(frame), frame.length);
+        int definitions = Arrays.deepHashCode(replica.machine.catalog().all().stream()
+                .map(Collection::encodedDefinition)
+                .toArray());
+        return "%s state=%x catalog=%x".formatted(reply.replaceAll("^0: | at .*", ""), replica.hash(), definitions);
+    }
+
+    private byte[] encode(String command) {
+        String kind = command.substring(0, command.indexOf(' '));
+        String text = command.substring(kind.length() + 1);
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        MessageHeaderEncoder header = new MessageHeaderEncoder();
+        int length = switch (kind) {
+            case "activate" ->
+                new ActivateFeatureVersionEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .featureVersion(Integer.parseInt(text))
+                        .limit();
+            case "create" ->
+                new CreateCollectionEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .name(text.split(" ", 2)[0])
+                        .schema(text.split(" ", 2)[1])
+                        .limit();
+            case "alter" ->
+                new AlterCollectionEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .collectionId(COLLECTION)
+                        .changes(text)
+                        .limit();
+            case "rename" ->
+                new RenameCollectionEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .collectionId(COLLECTION)
+                        .name(text)
+                        .limit();
+            case "aliases" ->
+                new UpdateAliasesEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .actions(text)
+                        .limit();
+            case "drop" -> copy(new Requests().drop(0, 0, Integer.parseInt(text)), buffer);
+            case "delete" -> copy(new Requests().delete(0, 0, COLLECTION, Long.parseLong(text)), buffer);
+            case "catalog" ->
+                new CatalogEntry(
+                                replica.index() + 1,
+                                Integer.parseInt(text),
+                                replica.machine.catalog().changesSince(0).changed())
+                        .encode(buffer);
+            case "plain" -> plainUpsert(text.getBytes(UTF_8), buffer);
+            case "import" -> importRow(text.getBytes(UTF_8), buffer);
+            // As the Java client encodes the operations, as any other client may, and verbatim.
+            case "client" ->
+                update(
+                        UpdateBatches.join(Trees.fromJson(text)
+                                .valueStream()
+                                .map(UpdateCodec::decode)
+                                .map(UpdateBatches::encode)
+                                .toList()),
+                        buffer);
+            case "update" -> update(Trees.toCbor(Trees.fromJson(text)), buffer);
+            case "cbor" -> update(HexFormat.of().parseHex(text), buffer);
+            default -> throw new IllegalArgumentException(command);
+        };
+        if (new RequestView().tryWrap(buffer, 0, length)) {
+            // All writes start with the same fields.
+            new UpdateEncoder()
+                    .wrap(buffer, MessageHeaderEncoder.ENCODED_LENGTH)
+                    .clientId(1)
+                    .sequence(replica.index() + 1)
+                    .acknowledgedThrough(replica.index());
+        }
+        return Arrays.copyOf(buffer.byteArray(), length);
+    }
+
+    private static int copy(Requests request, ExpandableArrayBuffer buffer) {
+        buffer.putBytes(0, request.buffer(), 0, request.length());
+        return request.length();
+    }
+
+    private static int update(byte[] body, ExpandableArrayBuffer buffer) {
+        return copy(new Requests().update(0, 0, COLLECTION, body), buffer);
+    }
+
+    private static int plainUpsert(byte[] payload, ExpandableArrayBuffer buffer) {
+        UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        upsert.collectionId(COLLECTION)
+                .dimension(2)
+                .pointsCount(1)
+                .next()
+                .payloadLength(payload.length)
+                .expectedVersion(UpsertView.ANY_VERSION)
+                .id()
+                .low(100);
+        byte[] vector = ByteBuffer.allocate(8)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putFloat(3)
+                .putFloat(4)
+                .array();
+        return upsert.putVectors(vector, 0, vector.length)
+                .putPayloads(payload, 0, payload.length)
+                .limit();
+    }
+
+    private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {
+        Row row = new Row()
+                .reset(0, 100, 1)
+                .putDense(replica.machine.catalog().byId(COLLECTION).defaultColumn(), new float[] {3, 4})
+                .putPayload(payload);
+        UnsafeBuffer rows = new UnsafeBuffer(new byte[row.encodedLength()]);
+        row.encode(rows, 0);
+        return new ImportRowsEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .collectionId(COLLECTION)
+                .rowCount(1)
+                .putRows(rows, 0, rows.capacity())
+                .limit();
+    }
+
+    @Override
+    public void close() {
+        replica.close();
+    }
+}

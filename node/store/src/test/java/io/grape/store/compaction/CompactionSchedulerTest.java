@@ -1,0 +1,241 @@
+package io.grape.store.compaction;
+
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.replica.CheckpointReplica;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.codecs.sbe.EntryType;
+import io.grape.model.schema.Metric;
+import io.grape.store.request.Requests;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateMachine;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.Searcher;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Drives the scheduler on a simulated clock. Background tasks run only when the test executes them. */
+class CompactionSchedulerTest {
+    private static final int POINTS = 100;
+    private static final int WRITES = 20_000;
+    private static final long BUDGET_BYTES = 64L << 20;
+    private static final long CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** One second is several times as long as a compaction takes here. */
+    private static final int CYCLES_PER_SECOND = 100;
+
+    @TempDir
+    Path home;
+
+    private final Queue<Runnable> closer = new ArrayDeque<>();
+    private final RetiredStores retiredStores = new RetiredStores(closer::add);
+    private final UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
+    private Executor idMapExecutor = Runnable::run;
+    private StateMachine machine;
+    private CompactionScheduler compactions;
+    private MappedStore original;
+    private long nowNs;
+
+    private int storesClosed;
+
+    @BeforeEach
+    void fillStoreWithDeletedRows() {
+        Path collections = home.resolve("collections");
+        machine = new StateMachine(
+                (id, columns) -> new MappedStore(PointStore.open(
+                        PointStoreConfig.of(collections.resolve(Integer.toString(id)), columns, BUDGET_BYTES))),
+                new CheckpointReplica.NoOpReplies(),
+                10,
+                10);
+        Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
+        machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
+        original = store();
+        for (int version = 1; version <= WRITES; version++) {
+            original.points().upsert(0, version % POINTS, version, vector, 0, vector, 0, 0);
+        }
+        nowNs = System.nanoTime();
+        compactions = new CompactionScheduler(
+                machine,
+                (path, section) -> new MappedStore(PointStore.open(
+                        PointStoreConfig.of(path, List.of(), BUDGET_BYTES), section.manifest(), idMapExecutor)),
+                new CheckpointDirectory(
+                        home.resolve("checkpoints"),
+                        collections,
+                        new PlatformCheckpointFiles(),
+                        CheckpointStep.Listener.NONE),
+                () -> nowNs,
+                retiredStores,
+                new CompactionWindow(Math.floorMod(nowNs + 50 * CYCLE_NS, CompactionWindow.PERIOD_NS)),
+                () -> {});
+        machine.setDisposal(retiredStores);
+    }
+
+    @AfterEach
+    void close() {
+        compactions.abort();
+        retiredStores.awaitAll();
+        machine.close();
+    }
+
+    @Test
+    void replacedStoreRejectsSearchesBeforeClosing() {
+        try (Searcher searcher = original.points().newSearcher()) {
+            runCycles(CYCLES_PER_SECOND);
+            assertThat(store().points().rowCount()).isEqualTo(POINTS);
+            assertThat(closer).hasSize(1);
+            assertThatThrownBy(() -> searcher.search(vector, 0, 1))
+                    .isInstanceOfSatisfying(
+                            VectorsException.class,
+                            ex -> assertThat(ex.reason()).isEqualTo(Reason.STORE_CLOSED));
+        }
+    }
+
+    @Test
+    void replacedStoreFilesAreRetainedUntilClosed() {
+        runCycles(CYCLES_PER_SECOND);
+        assertThat(compactions.directories()).containsExactlyInAnyOrder("1", "1~" + WRITES);
+        assertThat(storesClosed).isZero();
+        assertThatThrownBy(this::reopenOriginal).hasMessageContaining("in use");
+
+        closer.remove().run();
+        runCycles(CYCLES_PER_SECOND);
+        assertThat(compactions.directories()).containsExactly("1~" + WRITES);
+        assertThat(storesClosed).isOne();
+        reopenOriginal();
+    }
+
+    @Test
+    void droppedStoreClosesInBackground() {
+        Requests drop = new Requests().drop(1, 2, 1);
+        machine.apply(2, EntryType.COMMAND.value(), drop.buffer(), 0, drop.length());
+
+        assertOriginalClosesInBackground();
+    }
+
+    @Test
+    void storeReplacedBySnapshotClosesInBackground() {
+        machine.load(9, machine.save(), _ -> PlaceholderStore.INSTANCE);
+
+        assertOriginalClosesInBackground();
+    }
+
+    private void assertOriginalClosesInBackground() {
+        runCycles(1);
+        assertThat(compactions.directories()).containsExactly("1");
+        assertThatThrownBy(this::reopenOriginal).hasMessageContaining("in use");
+
+        closer.remove().run();
+        runCycles(1);
+        assertThat(compactions.directories()).isEmpty();
+        reopenOriginal();
+    }
+
+    @Test
+    void awaitAllRunsPendingCloseOnCallingThread() {
+        runCycles(CYCLES_PER_SECOND);
+        compactions.abort();
+        retiredStores.awaitAll();
+        assertThat(compactions.directories()).containsExactly("1~" + WRITES);
+        reopenOriginal();
+        closer.remove().run();
+        assertThat(store().size()).isEqualTo(POINTS);
+    }
+
+    @Test
+    void compactionBuildsIdMapAfterTimeout() {
+        idMapExecutor = _ -> {};
+        runCycles(9 * CYCLES_PER_SECOND);
+        assertThat(store()).isSameAs(original);
+        runCycles(2 * CYCLES_PER_SECOND);
+        assertThat(store().points().rowCount()).isEqualTo(POINTS);
+    }
+
+    @Test
+    void smallStoreIsRecompactedOnlyAfterCooldown() {
+        MappedStore compacted = compactAndOverwrite(0);
+        runCycles(8 * CYCLES_PER_SECOND);
+        assertThat(store()).isSameAs(compacted);
+        runCycles(3 * CYCLES_PER_SECOND);
+        assertThat(store().points().rowCount()).isEqualTo(POINTS);
+    }
+
+    @Test
+    void storeUsingQuarterOfBudgetSkipsCooldown() {
+        MappedStore compacted = compactAndOverwrite(1_024);
+        runCycles(2 * CYCLES_PER_SECOND);
+        assertThat(store()).isNotSameAs(compacted);
+    }
+
+    /** Windows open at 0.5 s and then every 2 s. The compaction becomes due at 1 s. */
+    @Test
+    void dueCompactionWaitsForWindow() {
+        compactAndOverwrite(1_024);
+
+        runCycles(149);
+        assertThat(compactions.directories()).hasSize(1);
+
+        runCycles(1);
+        assertThat(compactions.directories()).hasSize(2);
+    }
+
+    @Test
+    void littleGarbageIsCompactedOnlyOnceWritesSubside() {
+        runCycles(CYCLES_PER_SECOND);
+        closer.remove().run();
+        MappedStore busy = store();
+        for (int cycle = 1; cycle <= 30 * CYCLES_PER_SECOND; cycle++) {
+            busy.points().upsert(0, cycle % POINTS, WRITES + cycle, vector, 0, vector, 0, 0);
+            runCycles(1);
+        }
+        assertThat(store()).isSameAs(busy);
+
+        runCycles(13 * CYCLES_PER_SECOND);
+
+        assertThat(store().points().rowCount()).isEqualTo(POINTS);
+    }
+
+    private MappedStore compactAndOverwrite(int payloadBytes) {
+        runCycles(CYCLES_PER_SECOND);
+        closer.remove().run();
+        MappedStore compacted = store();
+        UnsafeBuffer payload = new UnsafeBuffer(new byte[payloadBytes]);
+        for (int version = WRITES + 1; version <= 2 * WRITES; version++) {
+            compacted.points().upsert(0, version % POINTS, version, vector, 0, payload, 0, payloadBytes);
+        }
+        return compacted;
+    }
+
+    private void runCycles(int count) {
+        for (int i = 0; i < count; i++) {
+            nowNs += CYCLE_NS;
+            storesClosed += retiredStores.poll();
+            compactions.doWork();
+        }
+    }
+
+    private MappedStore store() {
+        return (MappedStore) machine.catalog().byName("points").store();
+    }
+
+    /** Fails while the original store is open, because it holds the directory lock. */
+    private void reopenOriginal() {
+        PointStore points = original.points();
+        PointStore.open(PointStoreConfig.of(points.directory(), points.columns(), BUDGET_BYTES))
+                .close();
+    }
+}
