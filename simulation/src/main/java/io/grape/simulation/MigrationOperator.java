@@ -77,7 +77,7 @@ final class MigrationOperator {
     }
 
     private static MigrationTable.@Nullable Entry latestMigration(SimNode node, int shard) {
-        ClusterState state = (ClusterState) node.state(HostedGroups.METADATA).commands();
+        ClusterState state = node.cluster();
         return state.migrations().stream()
                 .filter(entry -> entry.shard() == shard)
                 .findFirst()
@@ -167,9 +167,7 @@ final class MigrationOperator {
     /** Returns whether there is a metadata leader and all its migrations have finished. */
     boolean isSettled() {
         SimNode leader = cluster.leader(HostedGroups.METADATA);
-        return leader != null
-                && ((ClusterState) leader.state(HostedGroups.METADATA).commands())
-                        .migrations().stream().allMatch(MigrationTable.Entry::isFinished);
+        return leader != null && leader.cluster().migrations().stream().allMatch(MigrationTable.Entry::isFinished);
     }
 
     void inject(Fault fault) {

@@ -123,7 +123,7 @@ final class PlacementOperator {
     }
 
     private static ClusterState stateOf(SimNode node) {
-        return (ClusterState) node.state(HostedGroups.METADATA).commands();
+        return node.cluster();
     }
 
     private boolean join(SimNode leader, ClusterState state, int node) {

@@ -498,7 +498,7 @@ final class SimCluster implements AutoCloseable {
         return IntStream.range(1, groups)
                 .filter(groupId -> placement.isRegistered(groupId, node.nodeId()))
                 .boxed()
-                .flatMap(groupId -> node.state(groupId).catalog().all().stream())
+                .flatMap(groupId -> node.state(groupId).stores().collections().all().stream())
                 .mapToLong(collection -> collection.store().size())
                 .sum();
     }

@@ -12,7 +12,6 @@ import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.testbed.FaultyCluster;
-import io.grape.store.ownership.OwnedShards;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,19 +3,20 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.checkpoint.StateCapture;
-import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.state.PlaceholderStore;
+import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.state.StateCodec;
-import io.grape.store.state.StateMachine;
+import io.grape.store.state.StateLimits;
+import io.grape.store.testing.EmptyStore;
 import io.grape.store.testing.IgnoredReplies;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,11 +41,23 @@ class RecoverDuringMigrationTest {
     @BeforeEach
     void checkpointMetadataAfterMigration() {
         data = directory.resolve("data");
-        checkpoint(0, 100, new ClusterState(new ShardRouter(AFTER)));
+        checkpoint(
+                0,
+                100,
+                new MetadataStateMachine(
+                                new ClusterState(new ShardRouter(AFTER)), new IgnoredReplies(), StateLimits.INITIAL)
+                        .save());
     }
 
-    private void checkpoint(int groupId, long index, GroupCommands commands) {
-        byte[] state = new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10, commands).save();
+    private void checkpoint(int groupId, long index, OwnedShards shards) {
+        checkpoint(
+                groupId,
+                index,
+                new DataStateMachine((_, _) -> new EmptyStore(), new IgnoredReplies(), StateLimits.INITIAL, shards)
+                        .save());
+    }
+
+    private void checkpoint(int groupId, long index, byte[] state) {
         DirectBuffer members = ConfigurationCodec.encode(Membership.ofVoters(List.of(1)));
         byte[] membership = new byte[members.capacity()];
         members.getBytes(0, membership);

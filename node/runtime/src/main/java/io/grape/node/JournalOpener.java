@@ -23,9 +23,9 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.replica.GroupCheckpoints;
-import io.grape.store.recovery.StoredCheckpoints;
+import io.grape.store.checkpoint.GroupDirectories;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.state.StateCodec;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -269,8 +269,7 @@ final class JournalOpener {
     }
 
     private Optional<Checkpoint> checkpoint(int groupId) {
-        return StoredCheckpoints.newest(
-                new GroupCheckpoints.Directories(data.checkpoints(groupId), data.collections(groupId)));
+        return StoredCheckpoints.newest(new GroupDirectories(data.checkpoints(groupId), data.collections(groupId)));
     }
 
     private boolean hasOtherVoters(Membership members) {

@@ -59,20 +59,21 @@ import io.grape.shards.table.InitialShardTable;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.CollectionStores;
 import io.grape.store.Scrubber;
-import io.grape.store.replica.CheckpointResources;
-import io.grape.store.recovery.ClusterIdentity;
-import io.grape.store.replica.GroupCheckpoints;
-import io.grape.store.snapshot.SnapshotSendLimiter;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.NodeBudget;
+import io.grape.store.capacity.WorkloadMonitor;
+import io.grape.store.checkpoint.GroupDirectories;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.NodeIdentity;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
-import io.grape.store.capacity.DiskSpaceMonitor;
-import io.grape.store.capacity.NodeBudget;
+import io.grape.store.recovery.ClusterIdentity;
+import io.grape.store.replica.CheckpointResources;
+import io.grape.store.replica.GroupCheckpoints;
 import io.grape.store.request.Replies;
+import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.store.state.StateMachine;
-import io.grape.store.capacity.WorkloadMonitor;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.Peer;
 import io.grape.transport.TransportConfig;
@@ -249,7 +250,8 @@ final class NodeBuilder {
 
     private Agent newUidProposer(NodeAssembly node) {
         long candidateUid = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-        return new ClusterUidProposer(node.groups().metadata(), candidateUid, Proposer.into(node.rings()), clock);
+        return new ClusterUidProposer(
+                node.groups().metadata(), replicas().cluster(), candidateUid, Proposer.into(node.rings()), clock);
     }
 
     private void syncForShutdown(JournalSet journals) {
@@ -284,6 +286,7 @@ final class NodeBuilder {
             HostedGroups groups, NodeAssembly.Agents agents, List<PipelineProbe> probes, PeerLink link) {
         var sources = new HealthMonitor.Sources(
                 groups,
+                replicas().cluster(),
                 probes,
                 admissionCycles,
                 agents.monitoring().monitor().peers()::suspected,
@@ -519,7 +522,7 @@ final class NodeBuilder {
             Journal journal,
             boolean isOnlyCopy) {
         return new GroupCheckpoints.Setup(
-                new GroupCheckpoints.Directories(data.checkpoints(groupId), data.collections(groupId)),
+                new GroupDirectories(data.checkpoints(groupId), data.collections(groupId)),
                 state,
                 stores,
                 journal,

@@ -19,7 +19,6 @@ import io.grape.store.digest.GroupDigests;
 import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.ownership.OwnedShards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -95,8 +94,12 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     private boolean isSealed(MigrationTable.Entry entry, int groupId) {
         HostedGroup group = groups.get(groupId);
         return group != null
-                && group.state().commands() instanceof OwnedShards shards
-                && shards.views(entry.shard()).source().ownership().sealedFor()
+                && group.data()
+                                .shards()
+                                .views(entry.shard())
+                                .source()
+                                .ownership()
+                                .sealedFor()
                         == entry.migration().migrationId();
     }
 
@@ -184,8 +187,6 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
 
     private long stagedBytes(MigrationTable.Entry entry) {
         HostedGroup destination = groups.get(entry.migration().destination());
-        return destination != null && destination.state().commands() instanceof OwnedShards owned
-                ? owned.stagedBytes(entry.shard())
-                : 0;
+        return destination != null ? destination.data().shards().stagedBytes(entry.shard()) : 0;
     }
 }

@@ -1,8 +1,8 @@
 package io.grape.node;
 
 import io.grape.platform.HotPath;
-import io.grape.store.query.QueryCounters;
 import io.grape.store.capacity.WorkloadMonitor;
+import io.grape.store.query.QueryCounters;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;

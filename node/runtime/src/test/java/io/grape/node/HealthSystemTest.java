@@ -155,7 +155,7 @@ class HealthSystemTest {
     void statusAnswersWhileApplyIsFrozenInsideAnEntry() {
         client.createCollection("dropped", 2, Metric.DOT);
         var release = new CompletableFuture<Void>();
-        nodes.node(follower).replicas().get(GROUP).view().state().setDisposal(new StoreDisposal() {
+        nodes.node(follower).replicas().get(GROUP).view().state().stores().setDisposal(new StoreDisposal() {
             @Override
             public void beforeDiscard(CollectionStore store) {
                 release.join();

@@ -61,7 +61,8 @@ public final class Scrubber implements Agent {
         if (remaining.isEmpty()) {
             for (HostedGroup group : groups.get()) {
                 group.state()
-                        .catalog()
+                        .stores()
+                        .collections()
                         .all()
                         .forEach(collection -> remaining.add(maxBytes -> step(group, collection.store(), maxBytes)));
             }

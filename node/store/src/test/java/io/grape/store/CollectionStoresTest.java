@@ -1,12 +1,12 @@
 package io.grape.store;
 
 import io.grape.platform.testing.Wait;
+import io.grape.store.capacity.NodeBudget;
+import io.grape.store.capacity.WorkloadMonitor;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.capacity.NodeBudget;
-import io.grape.store.capacity.WorkloadMonitor;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.StoreManifest;

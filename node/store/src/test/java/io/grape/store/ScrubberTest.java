@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.model.schema.Metric;
 import io.grape.raft.pipeline.GroupStatus;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Requests;
 import io.grape.store.testing.EmptyStore;
-import io.grape.store.state.StateMachine;
 import io.grape.store.testing.IgnoredReplies;
+import io.grape.store.testing.TestMachines;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.List;
@@ -25,7 +26,7 @@ class ScrubberTest {
 
     @Test
     void verifiesAtTheConfiguredRateAndQuarantinesInALaterPass() {
-        StateMachine state = new StateMachine((id, columns) -> new TenMibStore(), new IgnoredReplies(), 10, 10);
+        DataStateMachine state = TestMachines.data((id, columns) -> new TenMibStore(), new IgnoredReplies(), 10, 10);
         Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
         state.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         Scrubber scrubber = new Scrubber(

@@ -1,6 +1,7 @@
 package io.grape.simulation.check;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.shards.migration.DestinationView;
@@ -9,9 +10,10 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.simulation.move.LoggedMigrationCommand;
 import io.grape.simulation.move.MigrationStage;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.catalog.Collection;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.model.Row;
@@ -108,7 +110,7 @@ final class MigrationChecker {
         lastCheckedIndexes[groupId] = index;
         for (LoggedMigrationCommand command : commands) {
             if (groupId == HostedGroups.METADATA) {
-                checkMetadataCommand(command, (ClusterState) state.commands());
+                checkMetadataCommand(command, ((MetadataStateMachine) state).cluster());
             } else {
                 checkShardCommand(groupId, index, command, state);
             }
@@ -132,7 +134,7 @@ final class MigrationChecker {
     }
 
     private void checkShardCommand(int groupId, long index, LoggedMigrationCommand command, StateMachine state) {
-        OwnedShards shards = (OwnedShards) state.commands();
+        OwnedShards shards = ((DataStateMachine) state).shards();
         int shard = command.shard();
         MigrationKey key = new MigrationKey(shard, command.migrationId());
         ShardOwnershipState ownership = shards.views(shard).source().ownership();
@@ -195,7 +197,7 @@ final class MigrationChecker {
     }
 
     private static Set<ColumnKey> columns(StateMachine state) {
-        return state.catalog().all().stream()
+        return state.stores().collections().all().stream()
                 .flatMap(collection ->
                         collection.columns().stream().map(column -> new ColumnKey(collection.id(), column.id())))
                 .collect(Collectors.toSet());
@@ -218,7 +220,7 @@ final class MigrationChecker {
     private Content content(int shard, StateMachine state) {
         long rows = 0;
         long hash = 0;
-        for (Collection collection : state.catalog().all()) {
+        for (Collection collection : state.stores().collections().all()) {
             try (PointReader reader = collection.store().newReader()) {
                 for (PointReader.IterationResult visit = reader.next(1);
                         visit != PointReader.IterationResult.END;
@@ -285,7 +287,7 @@ final class MigrationChecker {
      * Checks that a fully caught-up replica owns exactly the shards in the table and has no leftover migration state.
      */
     void checkFinalState(int nodeId, int groupId, ShardTable table, StateMachine state) {
-        OwnedShards shards = (OwnedShards) state.commands();
+        OwnedShards shards = ((DataStateMachine) state).shards();
         for (int shard = 0; shard < table.shardCount(); shard++) {
             ShardOwnershipState ownership = shards.views(shard).source().ownership();
             boolean isOwner = table.groupOf(shard) == groupId;
@@ -301,7 +303,7 @@ final class MigrationChecker {
                                 + groupId + ": " + shards.views(shard));
             }
         }
-        for (Collection collection : state.catalog().all()) {
+        for (Collection collection : state.stores().collections().all()) {
             checkRows(nodeId, groupId, table, collection);
         }
     }

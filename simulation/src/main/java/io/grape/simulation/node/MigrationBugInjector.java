@@ -2,6 +2,7 @@ package io.grape.simulation.node;
 
 import io.grape.cluster.PeriodicTask;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.MigrationAction;
 import io.grape.raft.pipeline.InboundRing;
@@ -11,7 +12,6 @@ import io.grape.shards.migration.group.ShardViews;
 import io.grape.simulation.move.LoggedMigrationCommand;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.ownership.OwnedShards;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -34,7 +34,8 @@ final class MigrationBugInjector implements PeriodicTask {
     @Override
     public int doWork(long nowNs) {
         int work = 0;
-        if (defect.proposesPrematureSteps() && groups.metadata().state().commands() instanceof ClusterState cluster) {
+        if (defect.proposesPrematureSteps()) {
+            ClusterState cluster = ((MetadataStateMachine) groups.metadata().state()).cluster();
             for (MigrationTable.Entry entry : cluster.migrations()) {
                 work += entry.isFinished() ? 0 : proposePrematureStep(entry.shard(), entry.migration());
             }
@@ -105,9 +106,9 @@ final class MigrationBugInjector implements PeriodicTask {
 
     private ShardViews views(int groupId, int shard) {
         HostedGroup group = groups.get(groupId);
-        if (group == null || !(group.state().commands() instanceof OwnedShards shards)) {
+        if (group == null) {
             throw new IllegalStateException("group " + groupId + " is not a hosted data group");
         }
-        return shards.views(shard);
+        return group.data().shards().views(shard);
     }
 }

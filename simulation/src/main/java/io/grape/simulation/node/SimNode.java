@@ -1,5 +1,6 @@
 package io.grape.simulation.node;
 
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.assembly.ReplicaLifecycle;
@@ -302,6 +303,11 @@ public final class SimNode {
     /** Returns a group's state machine. The node must be running. */
     public StateMachine state(int groupId) {
         return requireProcess().replicas.get(groupId).hosted().state();
+    }
+
+    /** Returns the state of the metadata group. The node must be running. */
+    public ClusterState cluster() {
+        return requireProcess().replicas.cluster();
     }
 
     /** Returns the node's latest shard table. The node must be running. */

@@ -1,8 +1,7 @@
 package io.grape.simulation.node;
 
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -27,9 +26,7 @@ final class SimSnapshotCodec {
         out.putInt(0, state.length);
         out.putBytes(Integer.BYTES, state);
         int offset = Integer.BYTES + state.length;
-        // The metadata group has catalog entries but stores no points.
-        Map<Integer, CollectionStore> stores = stateMachine.storesById();
-        stores.values().removeIf(PlaceholderStore.class::isInstance);
+        Map<Integer, CollectionStore> stores = stateMachine.stores().byId();
         out.putInt(offset, stores.size());
         offset += Integer.BYTES;
         for (Map.Entry<Integer, CollectionStore> entry : stores.entrySet()) {
@@ -55,7 +52,7 @@ final class SimSnapshotCodec {
             offset = loadStore(store, in, offset + Integer.BYTES);
             stores.put(id, store);
         }
-        stateMachine.load(snapshot.index(), state, id -> stores.getOrDefault(id, PlaceholderStore.INSTANCE));
+        stateMachine.load(snapshot.index(), state, stores);
     }
 
     /** Serializes the columns and points, and returns the end offset. */

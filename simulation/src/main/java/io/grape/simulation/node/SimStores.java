@@ -1,11 +1,11 @@
 package io.grape.simulation.node;
 
+import io.grape.store.capacity.IndexingBackpressure;
+import io.grape.store.capacity.NodeBudget;
 import io.grape.store.index.PayloadIndexer;
 import io.grape.store.index.StoreIndex;
 import io.grape.store.storage.CollectionStore;
-import io.grape.store.capacity.IndexingBackpressure;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.capacity.NodeBudget;
 import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.collection.IndexConfig;

@@ -40,7 +40,8 @@ class InjectedStorageBugsScenario {
                 "io.grape.store.deduplication.DeduplicationWindow",
                 "contains",
                 code -> code.iconst_0().ireturn()),
-        REPLICA_USES_LOCAL_CLOCK(35, "io.grape.store.deduplication.DeduplicationTable", "advanceTime", Bug::useLocalClock),
+        REPLICA_USES_LOCAL_CLOCK(
+                35, "io.grape.store.deduplication.DeduplicationTable", "advanceTime", Bug::useLocalClock),
         UNKNOWN_COMMAND_IS_SKIPPED(37, "io.grape.store.state.StateMachine", "applyGroupCommand", CodeBuilder::return_);
 
         private final int pitfall;
@@ -57,7 +58,10 @@ class InjectedStorageBugsScenario {
             code.aload(0)
                     .invokestatic(
                             ClassDesc.of("java.lang.System"), "nanoTime", MethodTypeDesc.of(ConstantDescs.CD_long))
-                    .putfield(ClassDesc.of("io.grape.store.deduplication.DeduplicationTable"), "timeMs", ConstantDescs.CD_long)
+                    .putfield(
+                            ClassDesc.of("io.grape.store.deduplication.DeduplicationTable"),
+                            "timeMs",
+                            ConstantDescs.CD_long)
                     .return_();
         }
     }

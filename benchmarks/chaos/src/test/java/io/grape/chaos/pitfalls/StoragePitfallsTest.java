@@ -3,6 +3,8 @@ package io.grape.chaos.pitfalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FaultException.Severity;
 import io.grape.codecs.sbe.BooleanType;
@@ -17,9 +19,11 @@ import io.grape.model.schema.Metric;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.simulation.world.VirtualDisk;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.request.Replies;
+import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
 import java.nio.file.Path;
@@ -160,7 +164,10 @@ class StoragePitfallsTest {
                 replies.add(code.name());
             }
         };
-        return new StateMachine(PlaceholderStore::create, recorder, 10, 10);
+        return new MetadataStateMachine(
+                new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(0)))),
+                recorder,
+                new StateLimits(10, 10));
     }
 
     private void createCollection(StateMachine machine, long index, long sequence, String name, int dimension) {

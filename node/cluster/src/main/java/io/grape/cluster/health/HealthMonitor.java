@@ -1,5 +1,6 @@
 package io.grape.cluster.health;
 
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.FeatureVersion;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardGroup;
@@ -7,10 +8,10 @@ import io.grape.shards.health.Health;
 import io.grape.shards.health.PauseAwareClock;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.Problem.Kind;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.capacity.DiskSpaceMonitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,7 @@ public final class HealthMonitor implements Agent {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final HostedGroups groups;
+    private final ClusterState cluster;
     private final IntPredicate isDiverged;
     private final ProgressCheck progress;
     private final StorageCheck storage;
@@ -44,6 +46,7 @@ public final class HealthMonitor implements Agent {
      * The monitor's inputs, all of which are thread-safe.
      *
      * @param groups the local replicas
+     * @param cluster the state of the metadata group
      * @param pipelines the probe of each pipeline, by number
      * @param admission the duty cycles of the admission thread
      * @param suspected supplies the peers that the failure detector suspects
@@ -53,6 +56,7 @@ public final class HealthMonitor implements Agent {
      */
     public record Sources(
             HostedGroups groups,
+            ClusterState cluster,
             List<PipelineProbe> pipelines,
             DutyCycles admission,
             Supplier<Set<Integer>> suspected,
@@ -63,6 +67,7 @@ public final class HealthMonitor implements Agent {
     /** Creates a monitor that sends its reports through {@code peers}. */
     public HealthMonitor(Sources sources, PeerSender peers, NanoClock clock) {
         this.groups = sources.groups();
+        this.cluster = sources.cluster();
         this.isDiverged = sources.isDiverged();
         this.progress = new ProgressCheck(groups, sources.pipelines(), sources.admission(), sources.suspected());
         this.storage = new StorageCheck(groups, sources.disk(), sources.limits());
@@ -139,7 +144,7 @@ public final class HealthMonitor implements Agent {
     private Health.Group describe(ShardGroup group) {
         int groupId = group.groupId();
         HostedGroup local = groups.isMember(groupId) ? groups.get(groupId) : null;
-        int desiredReplicas = groups.metadata().state().commands().desiredReplicas(groupId);
+        int desiredReplicas = cluster.desiredReplicas(groupId);
         return new Health.Group(
                 groupId,
                 group.members(),

@@ -4,13 +4,13 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.Problem.Kind;
+import io.grape.store.apply.StorageAdmission;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.catalog.Collection;
 import io.grape.store.request.DamagedPoints;
-import io.grape.store.capacity.DiskSpaceMonitor;
-import io.grape.store.apply.StorageAdmission;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,12 +32,12 @@ record StorageCheck(HostedGroups groups, DiskSpaceMonitor disk, NodeLimits limit
     List<Problem> collections() {
         List<Problem> problems = new ArrayList<>();
         for (HostedGroup group : groups.dataGroups()) {
-            for (Collection collection : group.state().catalog().all()) {
-                DamagedPoints.describe(group.state(), collection)
+            for (Collection collection : group.data().catalog().all()) {
+                DamagedPoints.describe(group.data().quarantine(), collection)
                         .ifPresent(damage -> problems.add(
                                 problem(Kind.DAMAGED_POINTS, group, damage).in(collection.id())));
                 GrapeException rejection =
-                        disk.fits(0) ? StorageAdmission.probe(group.state(), collection, limits) : null;
+                        disk.fits(0) ? StorageAdmission.probe(group.data(), collection, limits) : null;
                 if (rejection != null) {
                     Kind kind = rejection.code() == ErrorCode.MEMORY_LIMIT ? Kind.MEMORY_LIMIT : Kind.STORAGE_FULL;
                     problems.add(problem(kind, group, String.valueOf(rejection.getMessage()))

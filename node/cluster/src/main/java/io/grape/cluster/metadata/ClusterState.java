@@ -24,8 +24,9 @@ import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceState;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.table.NodeSpec;
+import io.grape.store.events.StoreEvents;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.GroupCommands;
+import io.grape.store.query.ClusterSummary;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Modified only by the apply agent. The router that it updates may be read from any thread.
  */
-public final class ClusterState implements GroupCommands {
+public final class ClusterState implements ClusterSummary {
     private static final int VERSION = 7;
     private static final int VERSION_WITHOUT_UID = 6;
     private static final int INITIAL_GROUPS_OFFSET = 6;
@@ -144,7 +145,7 @@ public final class ClusterState implements GroupCommands {
         return router.table();
     }
 
-    @Override
+    /** Adds a node, or removes it if the endpoint is empty. Only a forced removal accepts a node that hosts replicas. */
     public ErrorCode changeNode(int nodeId, String endpoint, boolean isForced) {
         boolean isRemoval = endpoint.isEmpty();
         if (isRemoval && !isForced && replicas.view().usesNode(nodeId)) {
@@ -167,7 +168,6 @@ public final class ClusterState implements GroupCommands {
     }
 
     /** Returns the highest feature version that every member has reported to support. */
-    @Override
     @HotPath
     public int maxFeatureVersion() {
         return commonFeatureVersion;
@@ -188,8 +188,8 @@ public final class ClusterState implements GroupCommands {
         return group == null ? 0 : group.desiredVoters().size();
     }
 
-    @Override
-    public ErrorCode validateNode(int nodeId, String endpoint) {
+    /** Checks the arguments of {@link #changeNode} before the request is appended to the log. Thread-safe. */
+    ErrorCode validateNode(int nodeId, String endpoint) {
         boolean isValid = MemberConfig.isValid(nodeId, endpoint) && (endpoint.isEmpty() || !isInitialMember(nodeId));
         return isValid ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
     }
@@ -199,8 +199,8 @@ public final class ClusterState implements GroupCommands {
         return !registry.nodes().containsKey(nodeId) && nodes().contains(nodeId);
     }
 
-    @Override
-    public String describeNodeRejection(int nodeId, String endpoint) {
+    /** Returns why {@link #validateNode} or {@link #changeNode} has just failed on the calling thread. */
+    String describeNodeRejection(int nodeId, String endpoint) {
         if (!MemberConfig.isValid(nodeId, endpoint)) {
             return ("invalid node id %s or endpoint '%.300s'; use an id between 0 and %s, "
                             + "and host:port with a port between 1 and 65535")
@@ -292,7 +292,7 @@ public final class ClusterState implements GroupCommands {
         router.install(next);
     }
 
-    @Override
+    /** Applies a committed command, or returns false if it is unknown. */
     public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
         if (templateId == BootstrapClusterDecoder.TEMPLATE_ID) {
             onBootstrap(new BootstrapClusterDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder()));
@@ -303,6 +303,8 @@ public final class ClusterState implements GroupCommands {
                     position < offset + length;
                     position += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
                 onMigration(command.wrapAndApplyHeader(payload, position, header));
+                StoreEvents.migrationStep(
+                        command.migrationId(), command.shard(), command.action().name(), index);
             }
             publishMigrations();
             return true;
@@ -465,13 +467,7 @@ public final class ClusterState implements GroupCommands {
         bootstrapped = true;
     }
 
-    @Override
-    @HotPath
-    public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
-        return ErrorCode.NOT_OWNER;
-    }
-
-    @Override
+    /** Serializes the state deterministically. */
     public byte[] save() {
         ShardTable saved = table;
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024);
@@ -567,7 +563,7 @@ public final class ClusterState implements GroupCommands {
         return readTable(in, epoch, shardCount);
     }
 
-    @Override
+    /** Replaces the state with the output of {@link #save}. */
     public void load(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         int version = in.getInt();
@@ -622,7 +618,7 @@ public final class ClusterState implements GroupCommands {
         }
     }
 
-    @Override
+    /** Returns a hash of the state. */
     public long hash() {
         return ((table.hashCode() * 31L + migrationsHash) * 31 + rebalanceHash) * 31
                 + (bootstrapped ? 1 : 0)

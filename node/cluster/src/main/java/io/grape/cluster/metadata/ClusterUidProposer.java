@@ -17,6 +17,7 @@ public final class ClusterUidProposer implements Agent {
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final HostedGroup metadata;
+    private final ClusterState cluster;
     private final long candidateUid;
     private final Proposer local;
     private final NanoClock clock;
@@ -28,8 +29,10 @@ public final class ClusterUidProposer implements Agent {
      * @param candidateUid a positive random number
      * @param local proposes to groups that this node leads
      */
-    public ClusterUidProposer(HostedGroup metadata, long candidateUid, Proposer local, NanoClock clock) {
+    public ClusterUidProposer(
+            HostedGroup metadata, ClusterState cluster, long candidateUid, Proposer local, NanoClock clock) {
         this.metadata = metadata;
+        this.cluster = cluster;
         this.candidateUid = candidateUid;
         this.local = local;
         this.clock = clock;
@@ -39,7 +42,7 @@ public final class ClusterUidProposer implements Agent {
     @Override
     @HotPath
     public int doWork() {
-        boolean isDue = metadata.state().commands().clusterUid() == 0
+        boolean isDue = cluster.clusterUid() == 0
                 && metadata.state().featureVersion() >= FeatureVersion.RELEASE_0_3
                 && metadata.status().isLeader()
                 && clock.nanoTime() - nextAttemptNs >= 0;

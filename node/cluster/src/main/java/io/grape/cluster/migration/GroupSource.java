@@ -1,18 +1,19 @@
 package io.grape.cluster.migration;
 
 import io.grape.shards.migration.group.ShardChanges;
-import io.grape.store.group.HostedGroup;
-import io.grape.store.ownership.OwnedShards;
-import io.grape.store.migration.ShardSource;
 import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.migration.ShardSource;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.storage.CollectionStore;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes a local replica as the source of a shard migration. */
 record GroupSource(HostedGroup group, OwnedShards shards) implements ShardSource {
     @Override
-    public Catalog catalog() {
-        return group.state().catalog();
+    public Catalog<Collection> catalog() {
+        return group.data().catalog();
     }
 
     @Override

@@ -17,12 +17,12 @@ import io.grape.shards.migration.MigrationStep;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.SourceView;
 import io.grape.shards.migration.group.ShardViews;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
-import io.grape.store.state.StateMachine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -391,7 +391,7 @@ public final class MigrationDriver implements PeriodicTask {
         SourceView view = source.views().source();
         HostedGroup destinationGroup = destination.localGroup();
         if (destinationGroup == null
-                || hasCapacity(destinationGroup.state(), view.sealedDigest().rows())) {
+                || hasCapacity(destinationGroup.data(), view.sealedDigest().rows())) {
             return view;
         }
         if (!isRetry) {
@@ -407,7 +407,7 @@ public final class MigrationDriver implements PeriodicTask {
 
     private static boolean isOutOfCapacity(ShardObservation destination) {
         HostedGroup group = destination.localGroup();
-        return destination.isLocalLeader() && group != null && !hasCapacity(group.state(), 0);
+        return destination.isLocalLeader() && group != null && !hasCapacity(group.data(), 0);
     }
 
     /**
@@ -415,8 +415,8 @@ public final class MigrationDriver implements PeriodicTask {
      *
      * @param shardRows row count of the sealed shard, whose last chunks may not have been applied yet
      */
-    private static boolean hasCapacity(StateMachine destination, long shardRows) {
-        OwnedShards shards = (OwnedShards) destination.commands();
+    private static boolean hasCapacity(DataStateMachine destination, long shardRows) {
+        OwnedShards shards = destination.shards();
         for (Collection collection : destination.catalog().all()) {
             long points = shards.incomingRows(collection.id()) + Math.min(shardRows, MAX_UNAPPLIED_ROWS);
             CollectionStore store = collection.store();

@@ -11,7 +11,6 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.ownership.OwnedShards;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -83,13 +82,10 @@ final class MigrationPeers {
         HostedGroup group = groups.get(groupId);
         boolean isLocal =
                 group != null && (groups.isMember(groupId) || group.status().isLeader());
-        if (group != null
-                && isLocal
-                && !group.isQuarantined()
-                && group.state().commands() instanceof OwnedShards shards) {
+        if (group != null && isLocal && !group.isQuarantined()) {
             // Read the views first. If the catalog revision were older than an observed seal, rows of a collection
             // created before the seal could be lost.
-            ShardViews views = shards.views(entry.shard());
+            ShardViews views = group.data().shards().views(entry.shard());
             return new ShardObservation(
                     group,
                     group.status().leaderNodeId(),

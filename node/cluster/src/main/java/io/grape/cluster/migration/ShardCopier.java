@@ -4,9 +4,9 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.ownership.OwnedShards;
 import io.grape.store.migration.CopyRoundSender;
 import io.grape.store.migration.ShardRows;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.DamagedPoints;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.VectorsException;
@@ -163,9 +163,7 @@ final class ShardCopier {
             int toNode,
             long stallTimeoutNs,
             long nowNs) {
-        if (!(source.state().commands() instanceof OwnedShards sourceShards)) {
-            throw new IllegalStateException("group " + source.groupId() + " owns no shards");
-        }
+        OwnedShards sourceShards = source.data().shards();
         // The destination may not have applied any chunk of the last attempt yet.
         Round last = rounds.get(entry.shard());
         long lastAttempt = Math.max(

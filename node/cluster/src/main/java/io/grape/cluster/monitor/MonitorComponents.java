@@ -29,12 +29,14 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
      * The monitor's inputs.
      *
      * @param groups the groups hosted on this node
+     * @param cluster the state of the metadata group
      * @param leaderChanges a counter that increases whenever a group's leader changes
      * @param latency latency of client requests
      * @param threads returns the started threads of a role
      */
     public record Sources(
             HostedGroups groups,
+            ClusterState cluster,
             LongSupplier leaderChanges,
 
             RequestLatency latency,
@@ -77,12 +79,12 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
                 new RebalanceSettings(settings.limits(), settings.automatic()),
                 TimeUnit.SECONDS.toNanos(settings.consistencyCheckSeconds()));
         MonitorAgent agent = new MonitorAgent(
-                replicas, sampler, throttle, sources.latency(), () -> isMigrating(groups.metadata()), clock);
+                replicas,
+                sampler,
+                throttle,
+                sources.latency(),
+                () -> !sources.cluster().activeMigrations().isEmpty(),
+                clock);
         return new MonitorComponents(monitor, agent);
-    }
-
-    private static boolean isMigrating(HostedGroup metadata) {
-        return metadata.state().commands() instanceof ClusterState cluster
-                && !cluster.activeMigrations().isEmpty();
     }
 }

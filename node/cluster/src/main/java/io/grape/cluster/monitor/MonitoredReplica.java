@@ -8,9 +8,9 @@ import io.grape.vectors.model.VectorsException;
 /** The monitor thread's state for the local replica of a data group. */
 record MonitoredReplica(HostedGroup group, ShardRowCounter rows, GroupLoads loads) {
     static MonitoredReplica of(HostedGroup group, long nowNs) {
-        OwnedShards owned = (OwnedShards) group.state().commands();
+        OwnedShards owned = group.data().shards();
         var rows = new ShardRowCounter(
-                owned.shardCount(), group.state()::catalog, group.state().quarantine());
+                owned.shardCount(), group.data()::catalog, group.data().quarantine());
         return new MonitoredReplica(
                 group,
                 rows,
@@ -30,7 +30,7 @@ record MonitoredReplica(HostedGroup group, ShardRowCounter rows, GroupLoads load
         try {
             return group.digests().doWork(maxRows) > 0 || isCounting;
         } catch (VectorsException ex) {
-            if (!group.state().quarantine().enterIfCorrupt(ex)) {
+            if (!group.data().quarantine().enterIfCorrupt(ex)) {
                 throw ex;
             }
             group.digests().close();
@@ -44,7 +44,7 @@ record MonitoredReplica(HostedGroup group, ShardRowCounter rows, GroupLoads load
     }
 
     private static long liveBytes(HostedGroup group) {
-        return group.state().catalog().all().stream()
+        return group.data().catalog().all().stream()
                 .mapToLong(collection -> collection.store().liveBytes())
                 .sum();
     }

@@ -21,7 +21,6 @@ import io.grape.shards.rebalance.ShardRebalancePlan;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.ResponseSender;
 import java.util.HashMap;
 import java.util.List;
@@ -326,8 +325,8 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     private long stagedBytes(int shard) {
         long bytes = 0;
         for (HostedGroup group : groups.dataGroups()) {
-            if (group.state().commands() instanceof OwnedShards owned && !owned.owns(shard)) {
-                bytes = Math.max(bytes, owned.stagedBytes(shard));
+            if (!group.data().shards().owns(shard)) {
+                bytes = Math.max(bytes, group.data().shards().stagedBytes(shard));
             }
         }
         return bytes;

@@ -1,6 +1,7 @@
 package io.grape.cluster.recovery;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.EntryType;
@@ -15,19 +16,19 @@ import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.recovery.ClusterIdentity;
-import io.grape.store.checkpoint.StateCapture;
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.recovery.StoredCheckpoints;
-import io.grape.store.group.HostedGroups;
-import io.grape.store.ownership.OwnedShards;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.MappedStore;
-import io.grape.store.state.PlaceholderStore;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.StateCapture;
+import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.recovery.ClusterIdentity;
+import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.state.StateCodec;
+import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
+import io.grape.store.storage.MappedStore;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -207,11 +208,11 @@ public final class ClusterRecovery {
 
     /** Stops at the first lost entry, after which new collections would get the wrong ids. */
     private static StateMachine replayMetadata(GroupHistory history, ClusterState cluster) {
-        Replay replay = new Replay(PlaceholderStore::create, cluster);
+        var replay = new Replay<>(replies -> new MetadataStateMachine(cluster, replies, StateLimits.INITIAL));
         CheckpointManifest checkpoint = history.checkpoint();
         if (checkpoint != null) {
             byte[] state = StateCodec.withCommands(checkpoint.state(), cluster.save());
-            replay.machine().load(checkpoint.index(), state, _ -> PlaceholderStore.INSTANCE);
+            replay.machine().load(checkpoint.index(), state, Map.of());
         }
         for (long index = history.checkpointIndex() + 1; ; index++) {
             SalvagedLog.Entry entry = history.entry(index);
@@ -301,10 +302,9 @@ public final class ClusterRecovery {
         byte[] membership = new byte[encoded.capacity()];
         encoded.getBytes(0, membership);
         List<StoreSection> stores = new ArrayList<>();
-        for (Collection collection : machine.catalog().all()) {
-            if (collection.store() instanceof MappedStore store) {
-                stores.add(new StoreSection(collection.id(), 0, store.points().captureManifest(index), new int[0][]));
-            }
+        for (Collection collection : machine.stores().collections().all()) {
+            MappedStore store = MappedStore.of(collection.store());
+            stores.add(new StoreSection(collection.id(), 0, store.points().captureManifest(index), new int[0][]));
         }
         return StoredCheckpoints.write(
                 target, new StateCapture(groupId, index, term, membership, machine.saveForRecovery(commands), stores));

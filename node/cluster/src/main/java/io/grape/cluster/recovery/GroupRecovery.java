@@ -6,13 +6,15 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.SalvagedLog;
 import io.grape.shards.ShardTable;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Collection;
 import io.grape.store.checkpoint.CheckpointManifest;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.catalog.Collection;
+import io.grape.store.state.StateLimits;
+import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.StagingStores;
-import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -41,7 +43,7 @@ final class GroupRecovery implements AutoCloseable {
     private final ShardTable initialTable;
     private final RecoveryReport report;
     private final OwnedShards shards;
-    private final Replay replay;
+    private final Replay<DataStateMachine> replay;
     private final Map<Integer, RecoveredStore> stores = new HashMap<>();
     private final RequestView request = new RequestView();
     private long lastIndex;
@@ -57,7 +59,8 @@ final class GroupRecovery implements AutoCloseable {
         this.initialTable = initialTable;
         this.report = report;
         this.shards = new OwnedShards(history.groupId(), initialTable);
-        this.replay = new Replay((id, columns) -> createStore(id, columns, null), shards);
+        this.replay = new Replay<>(replies -> new DataStateMachine(
+                (id, columns) -> createStore(id, columns, null), replies, StateLimits.INITIAL, shards));
         this.lastIndex = Math.max(1, history.lastIndex());
     }
 
@@ -65,7 +68,7 @@ final class GroupRecovery implements AutoCloseable {
         return history.groupId();
     }
 
-    StateMachine machine() {
+    DataStateMachine machine() {
         return replay.machine();
     }
 

@@ -4,7 +4,7 @@ import io.grape.raft.journal.JournalSalvage;
 import io.grape.raft.journal.JournalSet;
 import io.grape.raft.journal.SalvagedLog;
 import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.replica.GroupCheckpoints;
+import io.grape.store.checkpoint.GroupDirectories;
 import io.grape.store.recovery.StoredCheckpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,12 +44,11 @@ final class RecoverySource implements AutoCloseable {
 
     /** Returns a group's latest valid manifest with all its logs. */
     GroupHistory history(int groupId) throws IOException {
-        GroupCheckpoints.Directories current = StoredCheckpoints.directories(root, groupId);
-        List<GroupCheckpoints.Directories> replicas = new ArrayList<>(List.of(current));
+        GroupDirectories current = StoredCheckpoints.directories(root, groupId);
+        List<GroupDirectories> replicas = new ArrayList<>(List.of(current));
         List<Path> journalRoots = new ArrayList<>(List.of(root.resolve("journal")));
         for (Path discarded : children(current.manifests().resolve("discarded"), "\\d+")) {
-            replicas.add(new GroupCheckpoints.Directories(
-                    discarded.resolve("checkpoints"), discarded.resolve("collections")));
+            replicas.add(new GroupDirectories(discarded.resolve("checkpoints"), discarded.resolve("collections")));
             journalRoots.add(discarded.resolve("journal"));
         }
         // Without that directory, the replica has moved to another node and its old log is stale.
@@ -70,14 +69,14 @@ final class RecoverySource implements AutoCloseable {
         return new GroupHistory(
                 groupId,
                 StoredCheckpoints.readManifest(replicas.getFirst()).orElse(null),
-                replicas.stream().map(GroupCheckpoints.Directories::collections).toList(),
+                replicas.stream().map(GroupDirectories::collections).toList(),
                 found.stream().map(journal -> journal.log(groupId)).toList(),
                 !hasRun
                         || found.getFirst()
                                 .isEndKnown(groupId, id -> checkpointIndex(StoredCheckpoints.directories(root, id))));
     }
 
-    private static long checkpointIndex(GroupCheckpoints.Directories replica) {
+    private static long checkpointIndex(GroupDirectories replica) {
         return StoredCheckpoints.readManifest(replica)
                 .map(CheckpointManifest::index)
                 .orElse(0L);

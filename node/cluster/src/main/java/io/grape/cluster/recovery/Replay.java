@@ -2,23 +2,20 @@ package io.grape.cluster.recovery;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.SalvagedLog;
-import io.grape.store.state.GroupCommands;
 import io.grape.store.request.Replies;
-import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
-import io.grape.store.storage.StoreFactory;
+import java.util.function.Function;
 
 /** A state machine that is fed from a salvaged log instead of a Raft group. Not thread-safe. */
-final class Replay implements Replies {
-    private final StateMachine machine;
+final class Replay<S extends StateMachine> implements Replies {
+    private final S machine;
     private ErrorCode outcome = ErrorCode.OK;
 
-    Replay(StoreFactory stores, GroupCommands commands) {
-        machine = new StateMachine(
-                stores, this, StateLimits.INITIAL.maxClients(), StateLimits.INITIAL.maxCollections(), commands);
+    Replay(Function<Replies, S> factory) {
+        machine = factory.apply(this);
     }
 
-    StateMachine machine() {
+    S machine() {
         return machine;
     }
 

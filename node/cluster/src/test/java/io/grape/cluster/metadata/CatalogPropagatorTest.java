@@ -15,15 +15,16 @@ import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.request.Requests;
-import io.grape.store.catalog.Collection;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.request.Replies;
+import io.grape.store.request.Requests;
+import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -46,8 +47,13 @@ class CatalogPropagatorTest {
     private long nowNs = 1;
 
     private StateMachine machine(int groupId) {
-        GroupCommands commands = groupId == 0 ? cluster : new OwnedShards(groupId, router.table());
-        return new StateMachine(PlaceholderStore::create, new NoOpReplies(), 10, 10, commands);
+        return groupId == 0
+                ? new MetadataStateMachine(cluster, new NoOpReplies(), new StateLimits(10, 10))
+                : new DataStateMachine(
+                        (_, _) -> new EmptyStore(),
+                        new NoOpReplies(),
+                        new StateLimits(10, 10),
+                        new OwnedShards(groupId, router.table()));
     }
 
     private static final class NoOpReplies implements Replies {
@@ -88,7 +94,7 @@ class CatalogPropagatorTest {
 
     private List<String> names(int groupId) {
         return machines.get(groupId).catalog().all().stream()
-                .map(Collection::name)
+                .map(CollectionDescriptor::name)
                 .toList();
     }
 

@@ -18,9 +18,9 @@ import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -180,6 +180,9 @@ class ClusterReplicasTest {
             public void rejected(long sessionId, long correlationId, ErrorCode code) {}
         };
         return new HostedGroup(
-                groupId, new StateMachine(PlaceholderStore::create, noOpReplies, 10, 10), () -> 0, new GroupStatus());
+                groupId,
+                TestMachines.data((_, _) -> new EmptyStore(), noOpReplies, 10, 10),
+                () -> 0,
+                new GroupStatus());
     }
 }

@@ -5,21 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.GroupMigrationAction;
+import io.grape.codecs.sbe.GroupMigrationCommandEncoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.shards.ShardCoverage;
+import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.ownership.OwnedShards;
-import io.grape.store.request.Requests;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.testing.EmptyStore;
-import io.grape.store.state.GroupCommands;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
+import io.grape.store.request.Requests;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +31,6 @@ class OwnershipTest {
     private static final ShardTable TABLE = InitialShardTable.of(64, 3, List.of(1, 2, 3));
 
     private final List<String> replies = new ArrayList<>();
-    private ErrorCode ownershipResult = ErrorCode.OK;
 
     private final Replies recorder = new Replies() {
         @Override
@@ -42,38 +44,26 @@ class OwnershipTest {
         }
     };
 
-    /** Returns the ownership result chosen by the test. */
-    private final GroupCommands commands = new GroupCommands() {
-        @Override
-        public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
-            return false;
-        }
-
-        @Override
-        public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
-            return ownershipResult;
-        }
-
-        @Override
-        public byte[] save() {
-            return new byte[0];
-        }
-
-        @Override
-        public void load(byte[] state) {}
-
-        @Override
-        public long hash() {
-            return 0;
-        }
-    };
-
-    private final StateMachine machine =
-            new StateMachine((id, columns) -> new EmptyStore(), recorder, 10, 10, commands);
+    private final DataStateMachine machine = TestMachines.data((_, _) -> new EmptyStore(), recorder, 10, 10);
     private long index;
 
     private void apply(Requests request) {
         machine.apply(++index, EntryType.COMMAND.value(), request.buffer(), 0, request.length());
+    }
+
+    private void assignShardTo(int groupId) {
+        ShardTable table = ShardTable.of(1, new ShardGroup(groupId, ShardGroup.NO_LEADER, List.of(1)));
+        machine.shards().load(new OwnedShards(1, table).save());
+        machine.shards().onLoaded();
+    }
+
+    private void migrate(GroupMigrationAction action) {
+        var buffer = new ExpandableArrayBuffer();
+        var command = new GroupMigrationCommandEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .action(action)
+                .migrationId(1);
+        machine.apply(++index, EntryType.COMMAND.value(), buffer, 0, command.limit());
     }
 
     private void createCollection() {
@@ -87,20 +77,21 @@ class OwnershipTest {
     @Test
     void notOwnerOutcomeIsRecordedSoLateDuplicateIsNeverApplied() {
         createCollection();
-        ownershipResult = ErrorCode.NOT_OWNER;
+        assignShardTo(2);
         Requests write = new Requests().delete(9, 1, 1, 4);
         apply(write);
-        ownershipResult = ErrorCode.OK;
+        assignShardTo(1);
         apply(new Requests().delete(9, 1, 1, 4));
         assertThat(replies).containsExactly("1: NOT_OWNER", "1: NOT_OWNER");
     }
 
     @Test
     void migratingOutcomeIsNotRecordedSoWriteCanBeRetried() {
+        migrate(GroupMigrationAction.EXPORT_BEGIN);
+        migrate(GroupMigrationAction.SEAL);
         createCollection();
-        ownershipResult = ErrorCode.MIGRATING;
         apply(new Requests().delete(9, 1, 1, 4));
-        ownershipResult = ErrorCode.NOT_OWNER;
+        assignShardTo(2);
         apply(new Requests().delete(9, 1, 1, 4));
         assertThat(replies).containsExactly("1: MIGRATING", "1: NOT_OWNER");
     }
@@ -115,7 +106,7 @@ class OwnershipTest {
         apply(new Requests().delete(9, 1, 1, 4));
         apply(new Requests().timeAdvance(500, 1000));
         apply(new Requests().timeAdvance(500, 1000));
-        ownershipResult = ErrorCode.NOT_OWNER;
+        assignShardTo(2);
         apply(new Requests().delete(9, 1, 1, 4));
         apply(new Requests().withKnownIndex(index).delete(9, 2, 1, 4));
         assertThat(replies).containsExactly("1: 0", "1: SESSION_EXPIRED", "2: NOT_OWNER");

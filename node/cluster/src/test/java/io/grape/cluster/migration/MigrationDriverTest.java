@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupMigrationAction;
@@ -16,18 +17,19 @@ import io.grape.shards.ShardRouter;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.storage.MappedStore;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.request.Replies;
-import io.grape.store.storage.StagingStores;
+import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.storage.StagingStores;
 import io.grape.store.storage.StoreFactory;
+import io.grape.store.testing.EmptyStore;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -78,15 +80,17 @@ class MigrationDriverTest {
             MigrationMeter.unlimited(),
             (nodeId, message, offset, length) -> false);
     private Runnable onAppliedIndexRead = () -> {};
-    private IntFunction<StoreFactory> stores = groupId -> PlaceholderStore::create;
+    private IntFunction<StoreFactory> stores = groupId -> (_, _) -> new EmptyStore();
     private Runnable betweenSlices = () -> {};
     private long nowNs = 1;
     private int pollsPerCommit = 1;
 
     private StateMachine machine(int groupId) {
-        GroupCommands commands = groupId == 0 ? cluster : new OwnedShards(groupId, router.table());
         StoreFactory factory = (id, columns) -> stores.apply(groupId).create(id, columns);
-        return new StateMachine(factory, new NoOpReplies(), 10, 10, commands);
+        return groupId == 0
+                ? new MetadataStateMachine(cluster, new NoOpReplies(), new StateLimits(10, 10))
+                : new DataStateMachine(
+                        factory, new NoOpReplies(), new StateLimits(10, 10), new OwnedShards(groupId, router.table()));
     }
 
     private static final class NoOpReplies implements Replies {
@@ -166,7 +170,7 @@ class MigrationDriverTest {
         otherLeader.proposeStart(SHARD, 2, 1, 2);
         otherLeader.flush();
         run();
-        assertThat(groups.get(2).state().commands())
+        assertThat(groups.get(2).data().shards())
                 .isInstanceOfSatisfying(
                         OwnedShards.class,
                         owned -> assertThat(owned.views(SHARD).destination().rounds())
@@ -206,7 +210,7 @@ class MigrationDriverTest {
     void stopsCopyingOnceDestinationLacksCapacity(@TempDir Path directory) {
         long[] maxStagedBytes = new long[1];
         onAppliedIndexRead = () -> maxStagedBytes[0] =
-                Math.max(maxStagedBytes[0], machines.get(2).commands().incomingBytes());
+                Math.max(maxStagedBytes[0], groups.get(2).data().shards().incomingBytes());
 
         assertThat(ownerAfterMigration(directory, 15_000, 2L << 20)).isEqualTo(1);
         assertThat(maxStagedBytes[0]).isBetween(1L, 2L << 20);
@@ -217,7 +221,7 @@ class MigrationDriverTest {
         Set<List<Long>> sizes = new LinkedHashSet<>();
         betweenSlices = () -> {
             sizes.add(List.of(store(1).size(), store(2).size()));
-            assertThat(OwnedShards.isChanging(((OwnedShards) machines.get(2).commands()).ownershipVersion()))
+            assertThat(OwnedShards.isChanging((groups.get(2).data().shards()).ownershipVersion()))
                     .isFalse();
         };
         assertThat(ownerAfterMigration(directory, 3_000, 64L << 20)).isEqualTo(2);
@@ -230,7 +234,8 @@ class MigrationDriverTest {
     void migratesRowLargerThanLogEntryWhileColumnIsDropped(boolean isAfterCommit, @TempDir Path directory) {
         fill(directory, List.of(SHARD), 200, 64L << 20);
         CollectionSchema schema = machines.get(1)
-                .catalog()
+                .stores()
+                .collections()
                 .byId(1)
                 .schema()
                 .withVector("tokens", VectorSpec.multi(1024, io.grape.model.schema.Metric.DOT));
@@ -247,7 +252,7 @@ class MigrationDriverTest {
                 i < COMMITS
                         && (isAfterCommit
                                 ? router.table().groupOf(SHARD) == 1
-                                : machines.get(2).commands().incomingBytes() == 0);
+                                : groups.get(2).data().shards().incomingBytes() == 0);
                 i++) {
             driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
             commit();
@@ -271,7 +276,7 @@ class MigrationDriverTest {
         for (int points : List.of(270_000, 20_000, 9_000)) {
             awaitCopyRound();
             change(points);
-            assertThat(machines.get(1).commands().save())
+            assertThat(groups.get(1).data().shards().save())
                     .as("state on the heap")
                     .hasSizeLessThan(128 << 10);
         }
@@ -280,12 +285,12 @@ class MigrationDriverTest {
 
         assertThat(router.table().groupOf(SHARD)).isEqualTo(2);
         assertThat(store(2).stateHash()).isEqualTo(hash);
-        assertThat(machines.get(1).storesById()).containsOnlyKeys(1);
+        assertThat(machines.get(1).stores().byId()).containsOnlyKeys(1);
         machines.forEach(StateMachine::close);
     }
 
     private void awaitCopyRound() {
-        OwnedShards destination = (OwnedShards) machines.get(2).commands();
+        OwnedShards destination = groups.get(2).data().shards();
         long before = destination.views(SHARD).cursor().stagedIndex();
         for (int i = 0; destination.views(SHARD).cursor().stagedIndex() == before; i++) {
             assertThat(i).as("commits in one round").isLessThan(COMMITS);
@@ -307,7 +312,7 @@ class MigrationDriverTest {
                     } else {
                         store(1).delete(0, id);
                     }
-                    machines.get(1).commands().onPointChanged(1, 0, id, index);
+                    groups.get(1).data().shards().onPointChanged(1, 0, id, index);
                 });
         store(1).publish();
     }
@@ -322,7 +327,7 @@ class MigrationDriverTest {
     }
 
     private CollectionStore store(int groupId) {
-        return machines.get(groupId).catalog().byId(1).store();
+        return machines.get(groupId).stores().collections().byId(1).store();
     }
 
     @Test
@@ -352,7 +357,7 @@ class MigrationDriverTest {
         proposeToSource(GroupMigrationAction.SEAL);
         commit();
         // Any read from a closed store throws.
-        machines.get(1).catalog().all().getFirst().store().close();
+        machines.get(1).stores().collections().all().getFirst().store().close();
 
         proposeToSource(GroupMigrationAction.SEAL);
 
@@ -389,7 +394,7 @@ class MigrationDriverTest {
         assertThat(store(2).stateHash()).isEqualTo(hash);
         assertThat(store(1).size()).isZero();
         assertThat(StagingStores.lastId(machines.get(2).save())).isEqualTo(-1);
-        assertThat(machines.get(2).storesById()).containsOnlyKeys(1);
+        assertThat(machines.get(2).stores().byId()).containsOnlyKeys(1);
         machines.forEach(StateMachine::close);
     }
 
@@ -407,7 +412,8 @@ class MigrationDriverTest {
             int length = catalog.encode(buffer);
             machines.get(groupId).apply(++appliedIndexes[groupId], EntryType.COMMAND.value(), buffer, 0, length);
         }
-        CollectionStore sourceStore = machines.get(1).catalog().all().getFirst().store();
+        CollectionStore sourceStore =
+                machines.get(1).stores().collections().all().getFirst().store();
         UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
         for (long id = 0; sourceStore.size() < points; id++) {
             if (shards.contains(router.table().shardOf(1, 0, id))) {
@@ -426,9 +432,15 @@ class MigrationDriverTest {
         run();
         assertThat(migration().isFinished()).isTrue();
         int owner = router.table().groupOf(SHARD);
-        assertThat(machines.get(owner).catalog().all().getFirst().store().size())
+        assertThat(machines.get(owner)
+                        .stores()
+                        .collections()
+                        .all()
+                        .getFirst()
+                        .store()
+                        .size())
                 .isEqualTo(points);
-        assertThat(machines.get(2).commands().incomingBytes()).isZero();
+        assertThat(groups.get(2).data().shards().incomingBytes()).isZero();
         machines.forEach(StateMachine::close);
         return owner;
     }

@@ -6,11 +6,12 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
 import io.grape.store.testing.IgnoredReplies;
+import io.grape.store.testing.TestMachines;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class MonitoredPeersTest {
     @Test
     void cachesPeersUntilLeaderChanges() {
         GroupStatus status = new GroupStatus();
-        StateMachine state = new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10);
+        DataStateMachine state = TestMachines.data((_, _) -> new EmptyStore(), new IgnoredReplies(), 10, 10);
         HostedGroups groups = new HostedGroups(
                 List.of(new HostedGroup(0, state, () -> 0, status)),
                 new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1, 2))));

@@ -10,10 +10,10 @@ import io.grape.store.digest.CheckResult;
 import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.storage.Quarantine;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
 import io.grape.store.testing.IgnoredReplies;
+import io.grape.store.testing.TestMachines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +96,7 @@ class ReplicaHealthMonitorTest {
     private static HostedGroup newGroup(int groupId) {
         return new HostedGroup(
                 groupId,
-                new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10),
+                TestMachines.data((_, _) -> new EmptyStore(), new IgnoredReplies(), 10, 10),
                 () -> 0,
                 new GroupStatus());
     }

@@ -6,6 +6,7 @@ import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.CatalogPropagator;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.cluster.migration.MigrationDriver;
 import io.grape.cluster.migration.MigrationMeter;
 import io.grape.cluster.rebalance.RebalanceController;
@@ -40,12 +41,14 @@ import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.table.NodeSpec;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.request.Replies;
+import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -95,12 +98,14 @@ final class PlacementNode {
         for (int groupId = 0; groupId <= policy.maxGroups(); groupId++) {
             boolean isVoter = groupId <= initialGroups && initialMembers.contains(nodeId);
             rafts.add(raft(groupId, isVoter ? initialMembers : List.of(), incarnation, testCluster.nowNs()));
-            states.add(new StateMachine(
-                    PlaceholderStore::create,
-                    new NoReplies(),
-                    100,
-                    8,
-                    groupId == HostedGroups.METADATA ? cluster : new OwnedShards(groupId, initialTable)));
+            states.add(
+                    groupId == HostedGroups.METADATA
+                            ? new MetadataStateMachine(cluster, new NoReplies(), new StateLimits(100, 8))
+                            : new DataStateMachine(
+                                    (_, _) -> new EmptyStore(),
+                                    new NoReplies(),
+                                    new StateLimits(100, 8),
+                                    new OwnedShards(groupId, initialTable)));
             applied.add(new Sequence(0));
         }
         GroupTable table = GroupTable.of(journal, rafts, applied);

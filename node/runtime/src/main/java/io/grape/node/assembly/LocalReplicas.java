@@ -2,6 +2,7 @@ package io.grape.node.assembly;
 
 import com.lmax.disruptor.Sequence;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
@@ -14,12 +15,12 @@ import io.grape.raft.pipeline.GroupTable;
 import io.grape.server.metrics.GroupView;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardRouter;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.ownership.OwnedShards;
 import io.grape.store.group.PerReplica;
-import io.grape.store.state.PlaceholderStore;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
@@ -175,13 +176,9 @@ public final class LocalReplicas {
     }
 
     private StateMachine newStateMachine(GroupDigests digests, StoreFactory stores, Replies replies) {
-        boolean isMetadata = digests.groupId() == HostedGroups.METADATA;
-        var state = new StateMachine(
-                isMetadata ? PlaceholderStore::create : stores,
-                replies,
-                StateLimits.INITIAL.maxClients(),
-                StateLimits.INITIAL.maxCollections(),
-                isMetadata ? cluster : newOwnedShards(digests));
+        StateMachine state = digests.groupId() == HostedGroups.METADATA
+                ? new MetadataStateMachine(cluster, replies, StateLimits.INITIAL)
+                : new DataStateMachine(stores, replies, StateLimits.INITIAL, newOwnedShards(digests));
         state.setSupportedFeatureVersion(settings.identity().featureVersion());
         return state;
     }

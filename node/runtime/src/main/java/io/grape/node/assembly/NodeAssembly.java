@@ -37,12 +37,12 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.shards.health.Problem;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
-import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,7 +184,8 @@ public final class NodeAssembly {
                 settings.limits(),
                 settings.nodeId(),
                 ports.sessionPolicy());
-        var sources = new MonitorComponents.Sources(groups, this::leaderChanges, ports.latency(), ports.threads());
+        var sources = new MonitorComponents.Sources(
+                groups, replicas.cluster(), this::leaderChanges, ports.latency(), ports.threads());
         int heartbeatMs = (int) TimeUnit.NANOSECONDS.toMillis(settings.timing().heartbeatIntervalNs());
         var monitoring = MonitorComponents.of(settings.nodeId(), heartbeatMs, settings.balance(), sources, clock);
         monitoring.monitor().peers().observe(metadata);
@@ -206,6 +207,7 @@ public final class NodeAssembly {
                 clock,
                 newReplies());
         var context = new IngressContext(
+                replicas.cluster(),
                 settings.limits(),
                 settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
@@ -221,7 +223,8 @@ public final class NodeAssembly {
 
     /** Creates a worker that executes the reads in {@link #queries}, and adds the supplied problems to status replies. */
     public QueryWorker newQueryWorker(QueryWorker.Setup setup, Supplier<List<Problem>> problems) {
-        var context = new QueryContext(settings.identity(), groups, settings.limits(), MessageLimits.MAX_REPLY_BYTES);
+        var context = new QueryContext(
+                settings.identity(), groups, replicas.cluster(), settings.limits(), MessageLimits.MAX_REPLY_BYTES);
         return new QueryWorker(queries, setup, context.withProblems(problems), newReplies());
     }
 
@@ -315,7 +318,7 @@ public final class NodeAssembly {
             HostedGroup group = groups.get(groupId);
             return group == null
                     ? (_, _) -> ErrorCode.NOT_LEADER
-                    : new LogChangeReader(pipeline.journal().group(groupId), group.state(), group.appliedIndex(), page);
+                    : new LogChangeReader(pipeline.journal().group(groupId), group, page);
         };
         var requests = new RequestReplies(newReplies(), reads, changes, ports.journalFull());
         return new ConsensusAgent(

@@ -6,9 +6,8 @@ import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.group.HostedGroups;
-import io.grape.store.state.StateMachine;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -21,23 +20,21 @@ final class FeatureActivator implements PeriodicTask {
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final HostedGroup group;
-    private final StateMachine metadata;
+    private final IntSupplier targetVersion;
     private final Proposer proposals;
     private boolean isProposed;
     private long proposedNs;
 
-    FeatureActivator(HostedGroup group, StateMachine metadata, Proposer proposals) {
+    FeatureActivator(HostedGroup group, IntSupplier targetVersion, Proposer proposals) {
         this.group = group;
-        this.metadata = metadata;
+        this.targetVersion = targetVersion;
         this.proposals = proposals;
     }
 
     @Override
     @HotPath
     public int doWork(long nowNs) {
-        int target = group.groupId() == HostedGroups.METADATA
-                ? metadata.commands().maxFeatureVersion()
-                : metadata.featureVersion();
+        int target = targetVersion.getAsInt();
         // A new leader may find the activation among the entries that it has yet to apply.
         if (target <= group.state().featureVersion()
                 || !group.status().isLeader()

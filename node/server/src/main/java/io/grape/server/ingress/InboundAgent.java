@@ -64,8 +64,6 @@ public final class InboundAgent implements Agent {
     /** Receives shard migration messages from peers. */
     @FunctionalInterface
     interface MigrationFrameHandler {
-        /** Discards all messages, for nodes that do not migrate shards. */
-        MigrationFrameHandler NONE = (templateId, message, offset, length, nowNs) -> true;
 
         /** See {@link io.grape.cluster.migration.MigrationDriver#onPeerFrame}. */
         boolean onPeerFrame(int templateId, DirectBuffer message, int offset, int length, long nowNs);

@@ -6,10 +6,8 @@ import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.CatalogPropagator;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.MigrationDriver;
-import io.grape.cluster.migration.MigrationRequester;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.rebalance.RebalanceController;
-import io.grape.cluster.rebalance.RebalanceRequestHandler;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRouter;
 import io.grape.raft.pipeline.PeerSender;
@@ -60,27 +58,24 @@ public record Ingress(
         List<PeriodicTask> tasks = new ArrayList<>();
         long originNs = clock.nanoTime();
         ClusterMonitor monitors = context.monitorFactory().apply(groups.router());
+        ClusterState cluster = context.cluster();
         tasks.add(monitors.peers()::doWork);
         tasks.add(new RoundRobinTasks(new PerReplica<HostedGroup, PeriodicTask>(
                 groups::all,
                 group -> newGroupTask(group, proposals, originNs, monitors.consistencyCheckIntervalNs()))));
         tasks.add(admin::doWork);
         tasks.add(nowNs -> monitors.loads().sendReport(network, nowNs));
-        InboundAgent.MigrationFrameHandler migrationFrames = InboundAgent.MigrationFrameHandler.NONE;
-        RequestDispatcher.AdminHandlers adminHandlers =
-                new RequestDispatcher.AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, admin);
-        if (groups.metadata().state().commands() instanceof ClusterState cluster) {
-            tasks.add(new CatalogPropagator(groups, cluster, proposals));
 
-            MigrationDriver migrations =
-                    new MigrationDriver(groups, cluster, proposals, limits, monitors.migrations(), network);
-            tasks.add(migrations);
-            migrationFrames = migrations::onPeerFrame;
-            RebalanceController rebalance = new RebalanceController(
-                    groups, cluster, migrations::request, proposals, monitors, monitors.rebalance());
-            tasks.add(rebalance);
-            adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalance, admin);
-        }
+        tasks.add(new CatalogPropagator(groups, cluster, proposals));
+
+        MigrationDriver migrations =
+                new MigrationDriver(groups, cluster, proposals, limits, monitors.migrations(), network);
+        tasks.add(migrations);
+
+        RebalanceController rebalance = new RebalanceController(
+                groups, cluster, migrations::request, proposals, monitors, monitors.rebalance());
+        tasks.add(rebalance);
+        var adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalance, admin);
         RequestDispatcher dispatcher = new RequestDispatcher(sessions, replies, rings, groups, context, adminHandlers);
         return new InboundAgent(
                 transport,
@@ -89,7 +84,7 @@ public record Ingress(
                 sessions,
                 tasks,
                 monitors.peers(),
-                migrationFrames,
+                migrations::onPeerFrame,
                 monitors.loads(),
                 clock,
                 context);
@@ -106,8 +101,14 @@ public record Ingress(
                 group.status()::isLeader,
                 (command, length) -> proposals.offer(group.groupId(), command, length),
                 checkIntervalNs);
-        var features = new FeatureActivator(group, groups.metadata().state(), proposals);
-        boolean isChecked = group.groupId() != HostedGroups.METADATA && checkIntervalNs > 0;
+        boolean isMetadata = group.groupId() == HostedGroups.METADATA;
+        var features = new FeatureActivator(
+                group,
+                isMetadata
+                        ? context.cluster()::maxFeatureVersion
+                        : groups.metadata().state()::featureVersion,
+                proposals);
+        boolean isChecked = !isMetadata && checkIntervalNs > 0;
         return nowNs -> {
             group.state()
                     .pendingWrites()

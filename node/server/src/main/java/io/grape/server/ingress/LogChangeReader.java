@@ -13,16 +13,14 @@ import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.raft.journal.GroupLog;
 import io.grape.server.session.ReplyPublisher;
-import io.grape.store.ownership.OwnedShards;
+import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.AppliedEffects;
-import io.grape.store.catalog.Collection;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
-import io.grape.store.state.StateMachine;
-import io.grape.store.apply.VersionHistory;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -44,10 +42,8 @@ public final class LogChangeReader implements ChangeReader {
     private static final int IDENTITY_LENGTH = UpsertEncoder.acknowledgedThroughEncodingOffset() + Long.BYTES;
 
     private final GroupLog log;
-    private final StateMachine state;
+    private final HostedGroup group;
     private final AppliedEffects effects;
-    private final VersionHistory versions;
-    private final LongSupplier appliedIndex;
     private final Page page;
     private final ReadChangesDecoder decoder = new ReadChangesDecoder();
 
@@ -103,23 +99,20 @@ public final class LogChangeReader implements ChangeReader {
 
     /**
      * @param log the group's log; {@link #read} must be called on its owning thread
-     * @param state tells which entries modified it and which versions they assigned
-     * @param appliedIndex supplies the last applied index
+     * @param group tells which entries modified its state and which versions they assigned
      * @param page scratch buffers shared by the journal's groups
      */
-    public LogChangeReader(GroupLog log, StateMachine state, LongSupplier appliedIndex, Page page) {
+    public LogChangeReader(GroupLog log, HostedGroup group, Page page) {
         this.log = log;
-        this.state = state;
-        this.effects = state.effects();
-        this.versions = state.versions();
-        this.appliedIndex = appliedIndex;
+        this.group = group;
+        this.effects = group.state().effects();
         this.page = page;
     }
 
     @Override
     public ErrorCode read(RequestView request, ReplyPublisher replies) {
         long fromIndex = request.decode(decoder).fromIndex();
-        long applied = appliedIndex.getAsLong();
+        long applied = group.appliedIndex().getAsLong();
         if (fromIndex < 1) {
             return Rejections.fieldTooSmall(request, "fromIndex", fromIndex, 1);
         }
@@ -197,8 +190,8 @@ public final class LogChangeReader implements ChangeReader {
 
     /** Returns whether the frame just copied belongs to an existing collection that the caller may access. */
     private boolean isInScope(Principal caller, int length) {
-        Collection collection = page.write.tryWrap(page.frames, page.bytes, length)
-                ? state.catalog().byId(page.write.collectionId())
+        CollectionDescriptor collection = page.write.tryWrap(page.frames, page.bytes, length)
+                ? group.state().catalog().byId(page.write.collectionId())
                 : null;
         return collection != null && caller.mayAccess(collection.name());
     }
@@ -215,8 +208,13 @@ public final class LogChangeReader implements ChangeReader {
             int start = upsert.limit() - point.actingBlockLength();
             page.frames.putLong(
                     start + UpsertDecoder.PointsDecoder.expectedVersionEncodingOffset(),
-                    versions.versionAt(
-                            upsert.collectionId(), point.id().high(), point.id().low(), index),
+                    group.data()
+                            .versions()
+                            .versionAt(
+                                    upsert.collectionId(),
+                                    point.id().high(),
+                                    point.id().low(),
+                                    index),
                     ByteOrder.LITTLE_ENDIAN);
         }
     }

@@ -29,11 +29,10 @@ import io.grape.server.security.CollectionAuthorizer;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
-import io.grape.store.group.HostedGroup;
-import io.grape.store.group.HostedGroups;
-import io.grape.store.state.StateMachine;
 import io.grape.store.admission.UpdateValidator;
 import io.grape.store.admission.WriteValidator;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,6 +55,7 @@ final class RequestDispatcher {
     private final ReplyPublisher replies;
     private final InboundRouter rings;
     private final HostedGroups groups;
+    private final ClusterState cluster;
     private final WriteValidator writeValidator;
     private final AdmissionQueue admission;
     private final GroupResolver groupResolver;
@@ -97,6 +97,7 @@ final class RequestDispatcher {
         this.replies = replies;
         this.rings = rings;
         this.groups = groups;
+        this.cluster = context.cluster();
         this.assembler = new RequestAssembler(context.limits().maxMessageLength(), replies);
         this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes(), context.disk());
         this.groupResolver = new GroupResolver(groups.router());
@@ -106,7 +107,7 @@ final class RequestDispatcher {
         this.admission = new AdmissionQueue(
                 context.admission(),
                 (update, group) -> updateValidator.validate(
-                        update, group.state(), groups.dataGroups().size()),
+                        update, group.data(), groups.dataGroups().size()),
                 this::offerProposal,
                 replies);
         this.inlineHandlers = InlineHandlers.create(
@@ -343,8 +344,7 @@ final class RequestDispatcher {
         int required = request.operation().minFeatureVersion();
         String text = request.operation() + " requires feature version " + required + ", but version "
                 + group.state().featureVersion() + " is active; ";
-        StateMachine metadata = groups.metadata().state();
-        if (metadata.featureVersion() < required && metadata.commands() instanceof ClusterState cluster) {
+        if (groups.metadata().state().featureVersion() < required) {
             NodeRegistry registry = cluster.registry();
             List<Integer> older = cluster.nodes().stream()
                     .filter(node -> registry.featureVersion(node) != FeatureVersion.UNKNOWN

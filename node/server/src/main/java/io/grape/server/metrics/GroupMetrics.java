@@ -74,7 +74,7 @@ public final class GroupMetrics {
                 group -> group.status().commitConflicts());
         registrar.labelledGauge(
                 "grape_points", "Live points in the local replica, across all collections.", GROUP, sink -> {
-                    put(sink, group -> group.state().catalog().points(), true);
+                    put(sink, group -> group.state().stores().points(), true);
                 });
         registrar.longGauge(
                 "grape_collections",

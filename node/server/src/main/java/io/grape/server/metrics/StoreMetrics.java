@@ -1,8 +1,8 @@
 package io.grape.server.metrics;
 
+import io.grape.store.capacity.NodeBudget;
 import io.grape.store.catalog.Collection;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.capacity.NodeBudget;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.List;
@@ -58,7 +58,8 @@ public final class StoreMetrics {
         registrar.longGauge(name, help, () -> {
             long sum = 0;
             for (GroupView group : groups.get()) {
-                for (Collection collection : group.state().catalog().all()) {
+                for (Collection collection :
+                        group.state().stores().collections().all()) {
                     sum += valueOf(collection, extractor);
                 }
             }
@@ -67,11 +68,9 @@ public final class StoreMetrics {
     }
 
     private static long valueOf(Collection collection, ToLongFunction<MappedStore> extractor) {
-        if (!(collection.store() instanceof MappedStore mapped)) {
-            return 0;
-        }
+
         try {
-            return extractor.applyAsLong(mapped);
+            return extractor.applyAsLong(MappedStore.of(collection.store()));
         } catch (VectorsException e) {
             if (e.reason() == Reason.STORE_CLOSED) {
                 // The collection was dropped after the catalog was read.

@@ -17,7 +17,7 @@ import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Catalog;
-import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.CollectionDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,7 @@ public record AdminAction(long correlationId, Operation operation, String target
     }
 
     /** Describes an administrative request, or returns null if it only asks for a status or plan. */
-    public static @Nullable AdminAction of(RequestView request, Catalog catalog) {
+    public static @Nullable AdminAction of(RequestView request, Catalog<?> catalog) {
         String target = switch (request.operation()) {
             case PLACEMENT_QUERY -> null;
             case REBALANCE -> {
@@ -92,8 +92,8 @@ public record AdminAction(long correlationId, Operation operation, String target
                 && target.equals(previous.target);
     }
 
-    private static String collection(RequestView request, Catalog catalog) {
-        Collection collection = catalog.byId(request.collectionId());
+    private static String collection(RequestView request, Catalog<?> catalog) {
+        CollectionDescriptor collection = catalog.byId(request.collectionId());
         return collection == null ? "collection id " + request.collectionId() : collection.name();
     }
 }

@@ -14,10 +14,10 @@ import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.AliasAction;
 import io.grape.platform.HotPath;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.catalog.Catalog;
-import io.grape.store.catalog.Collection;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -57,8 +57,8 @@ public final class CollectionAuthorizer {
     }
 
     @HotPath
-    private static ErrorCode authorizeId(Principal principal, RequestView request, Catalog catalog) {
-        Collection collection = catalog.byId(request.collectionId());
+    private static ErrorCode authorizeId(Principal principal, RequestView request, Catalog<?> catalog) {
+        CollectionDescriptor collection = catalog.byId(request.collectionId());
         if (collection == null) {
             // Ids are not reused, so the handler can report a dropped one. A later id could exist by the time it runs.
             return request.collectionId() < catalog.nextCollectionId() ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
@@ -81,10 +81,10 @@ public final class CollectionAuthorizer {
                 ErrorCode.FORBIDDEN, principal.describeDenial("the operation " + request.operation() + target));
     }
 
-    private static boolean namesAreInScope(Principal principal, RequestView request, Catalog catalog) {
+    private static boolean namesAreInScope(Principal principal, RequestView request, Catalog<?> catalog) {
         // An alias belongs to the collection that it points to, even if its own name is in scope.
         Predicate<String> isInScope = name -> {
-            Collection owner = catalog.byName(name);
+            CollectionDescriptor owner = catalog.byName(name);
             return principal.mayAccess(name) && (owner == null || principal.mayAccess(owner.name()));
         };
         return switch (request.operation()) {

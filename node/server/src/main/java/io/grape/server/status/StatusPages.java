@@ -140,7 +140,7 @@ public final class StatusPages {
             json.writeNumberProperty("lastIndex", group.status().lastIndex());
             json.writeNumberProperty("commitIndex", group.status().commitIndex());
             json.writeNumberProperty("appliedIndex", group.appliedIndex().getAsLong());
-            json.writeNumberProperty("points", group.state().catalog().points());
+            json.writeNumberProperty("points", group.state().stores().points());
             json.writeEndObject();
         }
         json.writeEndArray();

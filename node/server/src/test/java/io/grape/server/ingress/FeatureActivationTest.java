@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.EntryType;
@@ -14,26 +15,23 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateLimits;
-import io.grape.store.state.StateMachine;
 import java.util.List;
+import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class FeatureActivationTest {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final StateMachine state = newMetadata();
+    private final MetadataStateMachine state = newMetadata();
     private long index;
 
-    private static StateMachine newMetadata() {
-        return new StateMachine(
-                PlaceholderStore::create,
+    private static MetadataStateMachine newMetadata() {
+        return new MetadataStateMachine(
+                new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)))),
                 new ReplyPublisher(new SessionRegistry(), 0),
-                10,
-                10,
-                new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)))));
+                new StateLimits(10, 10));
     }
 
     @Test
@@ -43,7 +41,7 @@ class FeatureActivationTest {
         report(1, 2, "");
         report(2, 1, "localhost:1");
         assertThat(activate(2)).as("an older node has joined").isOne();
-        state.commands().changeNode(2, "", true);
+        state.cluster().changeNode(2, "", true);
         assertThat(activate(2)).isEqualTo(2);
         assertThat(activate(1)).isEqualTo(2);
     }
@@ -53,14 +51,14 @@ class FeatureActivationTest {
         report(0, 2, "");
         report(1, 2, "");
         activate(2);
-        StateMachine copy = newMetadata();
-        copy.load(index, state.save(), _ -> PlaceholderStore.INSTANCE);
+        MetadataStateMachine copy = newMetadata();
+        copy.load(index, state.save(), Map.of());
         assertThat(copy.featureVersion()).isEqualTo(2);
-        assertThat(copy.commands().maxFeatureVersion()).isEqualTo(2);
+        assertThat(copy.cluster().maxFeatureVersion()).isEqualTo(2);
 
-        StateMachine older = newMetadata();
+        MetadataStateMachine older = newMetadata();
         older.setSupportedFeatureVersion(1);
-        assertThatThrownBy(() -> older.load(index, state.save(), _ -> PlaceholderStore.INSTANCE))
+        assertThatThrownBy(() -> older.load(index, state.save(), Map.of()))
                 .hasMessageContaining("supports only up to 1");
     }
 

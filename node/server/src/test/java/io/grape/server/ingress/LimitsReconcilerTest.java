@@ -9,10 +9,11 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateLimits;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -22,8 +23,8 @@ class LimitsReconcilerTest {
     private static final StateLimits DESIRED_LIMITS = new StateLimits(20, 30);
 
     private final GroupStatus status = new GroupStatus();
-    private final StateMachine stateMachine =
-            new StateMachine(PlaceholderStore::create, new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
+    private final DataStateMachine stateMachine =
+            TestMachines.data((_, _) -> new EmptyStore(), new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
     private final List<Runnable> commits = new ArrayList<>();
     private final LimitsReconciler reconciler =
             new LimitsReconciler(new HostedGroup(1, stateMachine, () -> 0, status), DESIRED_LIMITS, this::propose);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.Consistency;
@@ -33,10 +34,9 @@ import io.grape.store.query.NodeIdentity;
 import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
-import io.grape.store.capacity.DiskSpaceMonitor;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
-import io.grape.store.admission.WriteValidator;
+import io.grape.store.state.StateLimits;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
@@ -58,8 +58,8 @@ class RequestDispatcherTest {
     private final SessionRegistry registry = new SessionRegistry();
     private final ReplyPublisher replies = new ReplyPublisher(registry, HostedGroups.METADATA);
     private final ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0)));
-    private final StateMachine state =
-            new StateMachine(PlaceholderStore::create, replies, 16, 4, new ClusterState(router));
+    private final MetadataStateMachine state =
+            new MetadataStateMachine(new ClusterState(router), replies, new StateLimits(16, 4));
     private final HostedGroups groups = new HostedGroups(
             List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, new GroupStatus())), router);
     private final SessionManager sessions = new SessionManager(
@@ -75,7 +75,7 @@ class RequestDispatcherTest {
             replies,
             new InboundRouter(List.of(new InboundRing(8, 4096)), 0),
             groups,
-            new IngressContext(NodeLimits.defaults(), 1 << 20, 600_000),
+            new IngressContext(state.cluster(), NodeLimits.defaults(), 1 << 20, 600_000),
             RequestDispatcher.AdminHandlers.NONE);
 
     /** A transport with one client that accepts every message. */
@@ -154,11 +154,14 @@ class RequestDispatcherTest {
     @Test
     void everyOperationHasAHandler() {
         QueryContext context = new QueryContext(
-                new NodeIdentity(0, "", "", "", FeatureVersion.LATEST), groups, NodeLimits.defaults(), 4096);
+                new NodeIdentity(0, "", "", "", FeatureVersion.LATEST),
+                groups,
+                state.cluster(),
+                NodeLimits.defaults(),
+                4096);
         QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0);
 
-        assertThatNoException()
-                .isThrownBy(() -> new WriteValidator(NodeLimits.defaults(), 0, DiskSpaceMonitor.UNLIMITED));
+        assertThatNoException().isThrownBy(() -> TestMachines.data((_, _) -> new EmptyStore(), replies, 1, 1));
         assertThatNoException()
                 .isThrownBy(() -> new QueryWorker(
                         pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));

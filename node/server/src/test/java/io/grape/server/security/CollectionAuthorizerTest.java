@@ -15,11 +15,12 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
@@ -30,8 +31,8 @@ import org.junit.jupiter.api.Test;
 class CollectionAuthorizerTest {
     private static final Principal TENANT = new Principal("tenant", Role.ADMIN, List.of("mine"));
 
-    private final StateMachine state =
-            new StateMachine(PlaceholderStore::create, new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
+    private final DataStateMachine state =
+            TestMachines.data((_, _) -> new EmptyStore(), new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
 
     @BeforeEach
     void createCollections() {

@@ -3,6 +3,7 @@ package io.grape.server.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.Consistency;
@@ -23,6 +24,7 @@ import io.grape.server.security.AuditLog;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -32,9 +34,9 @@ import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
 import io.grape.store.request.Requests;
-import io.grape.store.testing.EmptyStore;
-import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
 import io.grape.transport.SendOutcome;
 import io.grape.vectors.query.StoreView;
 import java.lang.reflect.Proxy;
@@ -57,8 +59,11 @@ class CountDuringSnapshotInstallTest {
     private int indexReads;
 
     private StateMachine newStateMachine(int groupId, long points) {
-        StateMachine machine = new StateMachine(
-                (id, columns) -> new FixedSizeStore(points), replies, 10, 10, new OwnedShards(groupId, TABLE));
+        StateMachine machine = new DataStateMachine(
+                (id, columns) -> new FixedSizeStore(points),
+                replies,
+                new StateLimits(10, 10),
+                new OwnedShards(groupId, TABLE));
         Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
         machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         return machine;
@@ -91,7 +96,7 @@ class CountDuringSnapshotInstallTest {
     void rejectsCountWhenSnapshotReplacesStore() {
         registry.add(new Session(SESSION, 1, 1, new RecordingEgress(), Principal.ANONYMOUS, AuditLog.disabled(), 0));
         ShardRouter router = new ShardRouter(TABLE);
-        StateMachine metadata = new StateMachine(PlaceholderStore::create, replies, 10, 10, new ClusterState(router));
+        var metadata = new MetadataStateMachine(new ClusterState(router), replies, new StateLimits(10, 10));
         HostedGroups groups = new HostedGroups(
                 List.of(
                         new HostedGroup(HostedGroups.METADATA, metadata, () -> 0, new GroupStatus()),
@@ -102,7 +107,7 @@ class CountDuringSnapshotInstallTest {
         QueryWorker agent = new QueryWorker(
                 pool,
                 new QueryWorker.Setup("query", false, () -> {}, failure -> {}),
-                new QueryContext(identity, groups, NodeLimits.defaults(), 1 << 17),
+                new QueryContext(identity, groups, metadata.cluster(), NodeLimits.defaults(), 1 << 17),
                 replies);
         count(agent, pool);
         count(agent, pool);

@@ -16,12 +16,15 @@ import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.raft.pipeline.GroupStatus;
 import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.security.AuditLog;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.state.StateLimits;
+import io.grape.store.testing.EmptyStore;
 import io.grape.transport.SendOutcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,11 +44,10 @@ class MigrationChangeFeedTest {
     Path directory;
 
     private final SessionRegistry registry = new SessionRegistry();
-    private final StateMachine stateMachine = new StateMachine(
-            PlaceholderStore::create,
+    private final DataStateMachine stateMachine = new DataStateMachine(
+            (_, _) -> new EmptyStore(),
             new ReplyPublisher(registry, 1),
-            10,
-            10,
+            new StateLimits(10, 10),
             new OwnedShards(1, InitialShardTable.of(16, 1, List.of(1))));
     private final List<String> received = new ArrayList<>();
     private long index;
@@ -84,7 +86,10 @@ class MigrationChangeFeedTest {
                 .maxBytes(4096);
         RequestView view = new RequestView();
         view.tryWrap(request, 0, MessageHeaderEncoder.ENCODED_LENGTH + ReadChangesEncoder.BLOCK_LENGTH);
-        return new LogChangeReader(log, stateMachine, () -> index, new LogChangeReader.Page())
+        return new LogChangeReader(
+                        log,
+                        new HostedGroup(1, stateMachine, () -> index, new GroupStatus()),
+                        new LogChangeReader.Page())
                 .read(view, new ReplyPublisher(registry, 1));
     }
 

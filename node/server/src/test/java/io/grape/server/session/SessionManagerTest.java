@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
@@ -27,7 +28,7 @@ import io.grape.shards.table.InitialShardTable;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
@@ -156,12 +157,10 @@ class SessionManagerTest {
 
     private HostedGroups groups() {
         ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)));
-        StateMachine state = new StateMachine(
-                PlaceholderStore::create,
+        StateMachine state = new MetadataStateMachine(
+                new ClusterState(router),
                 new ReplyPublisher(new SessionRegistry(), HostedGroups.METADATA),
-                16,
-                4,
-                new ClusterState(router));
+                new StateLimits(16, 4));
         return new HostedGroups(List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, status)), router);
     }
 

@@ -13,9 +13,10 @@ import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.load.ShardLoad;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -92,8 +93,8 @@ class StatusPagesTest {
         Statuses.lead(status, true, 2);
         Statuses.setCommitted(status, 50);
         AtomicLong applied = new AtomicLong(49);
-        StateMachine state =
-                new StateMachine(PlaceholderStore::create, new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
+        DataStateMachine state =
+                TestMachines.data((_, _) -> new EmptyStore(), new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
         health.markStarted(() -> List.of(new GroupView(1, status, applied::get, state, new CheckpointCounters())));
 
         assertThat(health.readinessFailures()).containsExactly("replaying the log of group 1");

@@ -1,15 +1,15 @@
 package io.grape.store.admission;
 
-import io.grape.store.state.StateMachine;
-import io.grape.store.storage.MappedStore;
-import io.grape.store.request.DamagedPoints;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Collection;
+import io.grape.store.request.DamagedPoints;
+import io.grape.store.storage.MappedStore;
 import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
 import io.grape.store.update.RewriteBudget;
@@ -56,10 +56,11 @@ final class DamageCheck {
      *
      * @throws GrapeException with {@code DATA_CORRUPT} and the id of the point, or with {@code BACK_PRESSURE}
      */
-    static void check(List<Update> operations, Collection collection, StateMachine state) {
-        if (!state.toleratesDamage() || !(collection.store() instanceof MappedStore store)) {
+    static void check(List<Update> operations, Collection collection, DataStateMachine state) {
+        if (!state.stores().toleratesDamage()) {
             return;
         }
+        MappedStore store = MappedStore.of(collection.store());
         try (StoreView view = store.newView()) {
             DamageCheck check =
                     new DamageCheck(collection, store.points().damage(), view.begin(), state.featureVersion());

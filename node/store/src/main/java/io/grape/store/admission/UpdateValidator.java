@@ -1,8 +1,5 @@
 package io.grape.store.admission;
 
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Rejections;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -17,6 +14,9 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
 import io.grape.model.update.WriteFilters;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
 import io.grape.store.text.TextAnalyzer;
 import java.util.HashMap;
 import java.util.List;
@@ -47,11 +47,10 @@ public final class UpdateValidator {
      * @param replicas number of data groups on this node, each of which may be applying an update
      * @throws GrapeException if the request must be rejected
      */
-    public void validate(RequestView request, StateMachine state, int replicas) {
+    public void validate(RequestView request, DataStateMachine state, int replicas) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            throw new GrapeException(
-                    ErrorCode.UNKNOWN_COLLECTION, Rejections.unknownCollectionMessage(request.collectionId()));
+            throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
         }
         UpdateDecoder decoder = request.decode(new UpdateDecoder());
         decoder.skipShards();

@@ -1,22 +1,18 @@
 package io.grape.store.admission;
 
-import io.grape.store.state.WriteLimits;
-import io.grape.store.state.WriteHandlers;
-import io.grape.store.state.WriteHandler;
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Rejections;
-import io.grape.store.capacity.DiskSpaceMonitor;
-import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.request.Rejections;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.WriteLimits;
 
 /** Validates writes before they are appended to the log. Used only by the ingress thread. */
 public final class WriteValidator {
-    private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
     private final WriteLimits limits;
 
     /**
@@ -49,7 +45,7 @@ public final class WriteValidator {
         if (request.sequence() < 1) {
             return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);
         }
-        ErrorCode code = handlers.get(request.operation()).validate(request, state, limits);
+        ErrorCode code = state.handlers().validate(request, limits);
         if (code == ErrorCode.OK) {
             state.pendingWrites().add(request.length());
         }

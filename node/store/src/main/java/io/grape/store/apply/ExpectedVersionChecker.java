@@ -1,8 +1,8 @@
 package io.grape.store.apply;
 
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.platform.HotPath;
+import io.grape.store.catalog.Collection;
 import io.grape.store.request.UpsertView;
 import io.grape.vectors.query.StoreView;
 
@@ -12,7 +12,7 @@ import io.grape.vectors.query.StoreView;
  *
  * <p>Confined to the apply thread. Allocation-free.
  */
-public final class ExpectedVersionChecker {
+final class ExpectedVersionChecker {
 
     private int mismatchPosition;
     private long actualVersion;

@@ -1,12 +1,5 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.WriteLimits;
-import io.grape.store.state.WriteHandler;
-import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Rejections;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -14,6 +7,12 @@ import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
+import io.grape.store.catalog.Collection;
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Rejections;
+import io.grape.store.state.WriteHandler;
+import io.grape.store.state.WriteLimits;
 import io.grape.vectors.model.Row;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +23,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Writes rows in their stored form, atomically and without indexing back-pressure. A client can compute checksums, so
  * the values are checked like any other input.
  */
-public final class ImportHandler implements WriteHandler {
+final class ImportHandler implements WriteHandler<DataStateMachine> {
     private final ImportRowsDecoder decoder = new ImportRowsDecoder();
 
     @Override
-    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+    public ErrorCode validate(RequestView request, DataStateMachine state, WriteLimits limits) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
@@ -43,7 +42,7 @@ public final class ImportHandler implements WriteHandler {
     }
 
     @Override
-    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
+    public void apply(RequestView request, long index, DataStateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             outcome.finishRejected(Rejections.unknownCollection(request));
@@ -53,7 +52,7 @@ public final class ImportHandler implements WriteHandler {
         request.decode(decoder).wrapRows(rows);
         ErrorCode ownership;
         try {
-            ownership = check(rows, collection, state.commands());
+            ownership = check(rows, collection, state.shards());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;
@@ -63,14 +62,14 @@ public final class ImportHandler implements WriteHandler {
             return;
         }
         long sizeBefore = collection.store().size();
-        write(rows, collection, state.commands(), index);
+        write(rows, collection, state.shards(), index);
         outcome.finish(
                 decoder.rowCount(),
                 decoder.rowCount() - (int) (collection.store().size() - sizeBefore));
     }
 
     /** Returns whether the group may write the rows, or throws if one is invalid. */
-    private ErrorCode check(DirectBuffer rows, Collection collection, GroupCommands commands) {
+    private ErrorCode check(DirectBuffer rows, Collection collection, OwnedShards owned) {
         RowValidator validator = new RowValidator(collection.columns());
         Row row = new Row();
         int count = 0;
@@ -80,7 +79,7 @@ public final class ImportHandler implements WriteHandler {
                         "the row at offset " + offset + " is truncated or fails its checksum; verify the backup");
             }
             validator.check(row);
-            ErrorCode code = commands.checkOwnership(collection.id(), row.idHigh(), row.idLow());
+            ErrorCode code = owned.checkOwnership(collection.id(), row.idHigh(), row.idLow());
             if (code != ErrorCode.OK) {
                 return code;
             }
@@ -90,18 +89,18 @@ public final class ImportHandler implements WriteHandler {
         return ErrorCode.OK;
     }
 
-    private static void write(DirectBuffer rows, Collection collection, GroupCommands commands, long index) {
+    private static void write(DirectBuffer rows, Collection collection, OwnedShards owned, long index) {
         Row row = new Row();
         List<PointId> tracked = new ArrayList<>();
         for (int offset = 0; row.decode(rows, offset, rows.capacity() - offset); offset += row.encodedLength()) {
             // The source's versions could exceed those that this group assigns later.
-            collection.store().put(row.version(commands.versionOf(collection.id(), row.idHigh(), row.idLow(), index)));
-            commands.recordWrite(collection.id(), row.idHigh(), row.idLow(), row.valueBytes());
-            if (commands.tracksChanges()) {
+            collection.store().put(row.version(owned.versionOf(collection.id(), row.idHigh(), row.idLow(), index)));
+            owned.recordWrite(collection.id(), row.idHigh(), row.idLow(), row.valueBytes());
+            if (owned.tracksChanges()) {
                 tracked.add(new PointId(row.idHigh(), row.idLow()));
             }
         }
         collection.store().publish();
-        tracked.forEach(id -> commands.onPointChanged(collection.id(), id.high(), id.low(), index));
+        tracked.forEach(id -> owned.onPointChanged(collection.id(), id.high(), id.low(), index));
     }
 }

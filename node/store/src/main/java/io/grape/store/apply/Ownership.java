@@ -1,9 +1,9 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.GroupCommands;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.ownership.OwnedShards;
 import java.util.BitSet;
 
 /** Checks that a group owns every point or shard that a write lists. */
@@ -15,7 +15,7 @@ final class Ownership {
 
     /** Like {@link #check}, but accepts a retry that must reach the log to learn the outcome of an earlier attempt. */
     @HotPath
-    static ErrorCode checkBeforeAppend(RequestView request, GroupCommands group) {
+    static ErrorCode checkBeforeAppend(RequestView request, OwnedShards group) {
         return request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
     }
 
@@ -23,7 +23,7 @@ final class Ownership {
      * Returns {@code OK}, or {@code NOT_OWNER} or {@code MIGRATING} for the first point that the group cannot write.
      */
     @HotPath
-    static ErrorCode check(RequestView request, GroupCommands group) {
+    static ErrorCode check(RequestView request, OwnedShards group) {
         int collectionId = request.collectionId();
         int count = request.pointCount();
         for (int i = 0; i < count; i++) {
@@ -36,7 +36,7 @@ final class Ownership {
     }
 
     /** Returns {@code OK}, or the error for the first shard that the group cannot write. */
-    static ErrorCode check(RequestView request, BitSet shards, GroupCommands group) {
+    static ErrorCode check(RequestView request, BitSet shards, OwnedShards group) {
         if (shards.length() > group.shardCount()) {
             return request.reject(
                     ErrorCode.MALFORMED_MESSAGE,

@@ -1,15 +1,14 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.WriteLimits;
-import io.grape.store.state.StateMachine;
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
+import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.state.WriteLimits;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.update.PointDraft;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * detected before the append.
  *
  * <p>A budget is a hard limit, so its check assumes the maximum of writes in flight. The disk has a reserve, so its
- * check counts only the {@link PendingWrites}. Thread-safe.
+ * check counts only the {@code PendingWrites}. Thread-safe.
  */
 public final class StorageAdmission {
     /** Size of the write that {@link #probe} checks. */
@@ -29,9 +28,9 @@ public final class StorageAdmission {
     /** Checks the budgets and the disk for a request whose points have at least {@code pointBytes} each. */
     @HotPath
     static ErrorCode check(
-            RequestView request, StateMachine state, WriteLimits limits, Collection collection, long pointBytes) {
+            RequestView request, DataStateMachine state, WriteLimits limits, Collection collection, long pointBytes) {
         long bytes =
-                request.length() + limits.maxInFlightBytes() + state.commands().incomingBytes();
+                request.length() + limits.maxInFlightBytes() + state.shards().incomingBytes();
         ErrorCode code = collection.store().checkCapacity(bytes / pointBytes, bytes);
         if (code != ErrorCode.OK) {
             return request.reject(code, describeLimit(code, collection, limits.node(), bytes / pointBytes));
@@ -41,8 +40,8 @@ public final class StorageAdmission {
 
     /** Returns {@code OK}, {@code STORAGE_FULL}, or {@code BACK_PRESSURE} if that depends on the writes in flight. */
     @HotPath
-    static ErrorCode checkDisk(RequestView request, StateMachine state, Collection collection, long pointBytes) {
-        long bytes = request.length() + state.commands().incomingBytes();
+    static ErrorCode checkDisk(RequestView request, DataStateMachine state, Collection collection, long pointBytes) {
+        long bytes = request.length() + state.shards().incomingBytes();
         if (fitsDisk(collection, bytes + state.pendingWrites().bytes(), pointBytes)) {
             return ErrorCode.OK;
         }
@@ -52,12 +51,12 @@ public final class StorageAdmission {
     }
 
     /** Returns the error that an ordinary write to the collection would get on this node, or null. */
-    public static @Nullable GrapeException probe(StateMachine state, Collection collection, NodeLimits limits) {
+    public static @Nullable GrapeException probe(DataStateMachine state, Collection collection, NodeLimits limits) {
         long pointBytes = collection.dimension() > 0
                 ? plainPointBytes(collection)
                 : PointDraft.fixedRowBytes(collection.schema());
         long bytes =
-                Math.min(PROBE_BYTES, limits.inFlightBytes()) + state.commands().incomingBytes();
+                Math.min(PROBE_BYTES, limits.inFlightBytes()) + state.shards().incomingBytes();
         long maxBytes = bytes + limits.inFlightBytes();
         ErrorCode code = collection.store().checkCapacity(maxBytes / pointBytes, maxBytes);
         if (code != ErrorCode.OK) {

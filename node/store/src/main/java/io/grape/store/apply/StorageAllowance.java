@@ -1,11 +1,10 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.StateMachine;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.catalog.Collection;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.update.PointDraft;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * How much an update may write. A small update by filter can write gigabytes, and the amount is known only when it is
  * applied. Free space differs between replicas, so the leader measures it and records the allowance in the log entry.
  *
- * @param limit maximum value of {@link StateMachine#updatedBytes} after the update; a limit on the running total also
+ * @param limit maximum value of {@link io.grape.store.state.ReplicaStores#updatedBytes} after the update; a limit on the running total also
  *     covers the updates that are ahead of this one in the log
  * @param isDiskLimit whether free disk space, and not a budget, determined the limit
  */
@@ -31,13 +30,13 @@ record StorageAllowance(long limit, boolean isDiskLimit) {
      * @param maxInFlightBytes maximum size of the other requests that may be in flight
      */
     static StorageAllowance measure(
-            StateMachine state, Collection collection, long requestBytes, long maxInFlightBytes) {
+            DataStateMachine state, Collection collection, long requestBytes, long maxInFlightBytes) {
         // Read the total first. An update that finishes in between then counts twice instead of not at all.
-        long total = state.updatedBytes();
-        long incoming = state.commands().incomingBytes();
+        long total = state.stores().updatedBytes().get();
+        long incoming = state.shards().incomingBytes();
         long rowBytes = PointDraft.fixedRowBytes(collection.schema());
         // Every group on the node may be about to apply the same operation.
-        int groups = estimateGroups(state.commands());
+        int groups = estimateGroups(state.shards());
         CollectionStore store = collection.store();
 
         long maxPending = requestBytes + maxInFlightBytes;
@@ -66,12 +65,12 @@ record StorageAllowance(long limit, boolean isDiskLimit) {
         return allowed;
     }
 
-    private static int estimateGroups(GroupCommands commands) {
+    private static int estimateGroups(OwnedShards shards) {
         int owned = 0;
-        for (int shard = 0; shard < commands.shardCount(); shard++) {
-            owned += commands.checkShard(shard) == ErrorCode.NOT_OWNER ? 0 : 1;
+        for (int shard = 0; shard < shards.shardCount(); shard++) {
+            owned += shards.checkShard(shard) == ErrorCode.NOT_OWNER ? 0 : 1;
         }
-        return Math.ceilDiv(commands.shardCount(), Math.max(1, owned));
+        return Math.ceilDiv(shards.shardCount(), Math.max(1, owned));
     }
 
     /** Returns the error for an update that needs more than the allowance, or null if it fits. */

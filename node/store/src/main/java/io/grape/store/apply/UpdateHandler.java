@@ -1,11 +1,5 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.WriteLimits;
-import io.grape.store.state.WriteHandler;
-import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Rejections;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -14,6 +8,11 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.model.log.UpdateReader;
+import io.grape.store.catalog.Collection;
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.request.Rejections;
+import io.grape.store.state.WriteHandler;
+import io.grape.store.state.WriteLimits;
 import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
 import java.util.BitSet;
@@ -23,9 +22,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Applies a list of general write operations atomically.
  *
  * <p>Validation reads only the envelope, because decoding the operations on the ingress thread would delay replication
- * for all groups. {@link UpdateValidator} checks them on another thread.
+ * for all groups. {@code UpdateValidator} checks them on another thread.
  */
-public final class UpdateHandler implements WriteHandler {
+final class UpdateHandler implements WriteHandler<DataStateMachine> {
     private final UpdateDecoder decoder = new UpdateDecoder();
     private final UpdateReader reader = new UpdateReader();
 
@@ -36,12 +35,12 @@ public final class UpdateHandler implements WriteHandler {
 
     /** Also points the request at a copy of its frame that carries the leader's {@link StorageAllowance}. */
     @Override
-    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+    public ErrorCode validate(RequestView request, DataStateMachine state, WriteLimits limits) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }
-        ErrorCode code = Ownership.check(request, readShards(request), state.commands());
+        ErrorCode code = Ownership.check(request, readShards(request), state.shards());
         // After NOT_OWNER the client sends the operations with a new sequence number. That outcome must therefore be
         // recorded through the log, or another attempt that is still in transit could be applied as well.
         if (code != ErrorCode.OK && code != ErrorCode.NOT_OWNER) {
@@ -67,14 +66,14 @@ public final class UpdateHandler implements WriteHandler {
     }
 
     @Override
-    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
+    public void apply(RequestView request, long index, DataStateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             outcome.finishRejected(Rejections.unknownCollection(request));
             return;
         }
         BitSet shards = readShards(request);
-        ErrorCode ownership = Ownership.check(request, shards, state.commands());
+        ErrorCode ownership = Ownership.check(request, shards, state.shards());
         if (ownership != ErrorCode.OK) {
             outcome.finishOwnershipError(ownership);
             return;

@@ -1,17 +1,16 @@
 package io.grape.store.apply;
 
-import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.request.UpdateCounts;
-import io.grape.store.state.StateMachine;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.state.EntryTask;
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.store.catalog.Collection;
+import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.index.PayloadSearcher;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.UpdateCounts;
+import io.grape.store.state.EntryTask;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
 import io.grape.store.update.RewriteBudget;
@@ -49,7 +48,7 @@ final class UpdateTask implements EntryTask {
     private final StorageAllowance allowance;
     private final Collection collection;
     private final long index;
-    private final StateMachine state;
+    private final DataStateMachine state;
     private final WriteDeduplicator outcome;
     private final Row scratch = new Row();
     private final RoaringBitmap candidateRows = new RoaringBitmap();
@@ -75,7 +74,7 @@ final class UpdateTask implements EntryTask {
             StorageAllowance allowance,
             Collection collection,
             long index,
-            StateMachine state,
+            DataStateMachine state,
             WriteDeduplicator outcome) {
         this.batch = batch;
         this.shards = shards;
@@ -140,19 +139,19 @@ final class UpdateTask implements EntryTask {
             finishDryRun();
         } else {
             collection.store().publish();
-            state.addUpdatedBytes(requiredBytes);
+            state.stores().updatedBytes().addAndGet(requiredBytes);
             outcome.finish(new UpdateCounts(Math.clamp(changed, 0, Integer.MAX_VALUE), inserted, replaced));
             phase = Phase.DONE;
         }
     }
 
     private boolean isTargeted(PointId id) {
-        return shards.get(state.commands().shardOf(collection.id(), id.high(), id.low()));
+        return shards.get(state.shards().shardOf(collection.id(), id.high(), id.low()));
     }
 
     private void start(PointId id, StoreView view, int row) {
         if (budget.isEnforced() || precedesError(id)) {
-            long version = state.commands().versionOf(collection.id(), id.high(), id.low(), index);
+            long version = state.shards().versionOf(collection.id(), id.high(), id.low(), index);
             draft = new PointDraft(id, view, row, version, scratch);
             steps = batch.steps(draft);
         }
@@ -203,7 +202,9 @@ final class UpdateTask implements EntryTask {
     }
 
     private void finishDryRun() {
-        GrapeException rejection = error != null ? error : allowance.check(requiredBytes, state.updatedBytes());
+        GrapeException rejection = error != null
+                ? error
+                : allowance.check(requiredBytes, state.stores().updatedBytes().get());
         if (rejection != null) {
             outcome.finishRejected(rejection);
             phase = Phase.DONE;
@@ -232,10 +233,10 @@ final class UpdateTask implements EntryTask {
             case ROW -> collection.store().put(point.toRow());
         }
         int bytes = effect == PointDraft.Effect.DELETE ? 0 : scratch.encodedLength();
-        GroupCommands commands = state.commands();
-        commands.recordWrite(collection.id(), id.high(), id.low(), bytes);
-        if (commands.tracksChanges()) {
-            commands.onPointChanged(collection.id(), id.high(), id.low(), index);
+        OwnedShards owned = state.shards();
+        owned.recordWrite(collection.id(), id.high(), id.low(), bytes);
+        if (owned.tracksChanges()) {
+            owned.onPointChanged(collection.id(), id.high(), id.low(), index);
         }
         return bytes;
     }

@@ -1,34 +1,34 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.WriteLimits;
-import io.grape.store.state.WriteHandler;
-import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Rejections;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.platform.HotPath;
+import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Rejections;
 import io.grape.store.request.UpsertView;
+import io.grape.store.state.WriteHandler;
+import io.grape.store.state.WriteLimits;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorValidator;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 
 /** Inserts or replaces a batch of points atomically. */
-public final class UpsertHandler implements WriteHandler {
+final class UpsertHandler implements WriteHandler<DataStateMachine> {
+    private final ExpectedVersionChecker expected = new ExpectedVersionChecker();
     private final UpsertView upsert = new UpsertView();
     private final Row row = new Row();
     private final VectorValidator vectorValidator = new VectorValidator();
 
     @Override
     @HotPath
-    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+    public ErrorCode validate(RequestView request, DataStateMachine state, WriteLimits limits) {
         upsert.wrap(request.buffer(), request.offset());
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
@@ -47,7 +47,7 @@ public final class UpsertHandler implements WriteHandler {
         }
         code = checkPoints(request, collection, limits.node());
         if (code == ErrorCode.OK) {
-            code = Ownership.checkBeforeAppend(request, state.commands());
+            code = Ownership.checkBeforeAppend(request, state.shards());
         }
         // Back-pressure is checked last, because points that pass it are counted as written.
         return code == ErrorCode.OK && !upsert.isBulk() && collection.store().shouldThrottle(upsert.count())
@@ -57,7 +57,7 @@ public final class UpsertHandler implements WriteHandler {
 
     @Override
     @HotPath
-    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
+    public void apply(RequestView request, long index, DataStateMachine state, WriteDeduplicator outcome) {
         upsert.wrap(request.buffer(), request.offset());
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
@@ -68,8 +68,8 @@ public final class UpsertHandler implements WriteHandler {
             outcome.finishRejected(Rejections.dimensionMismatch(request, upsert.dimension(), collection));
             return;
         }
-        GroupCommands commands = state.commands();
-        ErrorCode ownership = Ownership.check(request, commands);
+        OwnedShards owned = state.shards();
+        ErrorCode ownership = Ownership.check(request, owned);
         if (ownership != ErrorCode.OK) {
             outcome.finishOwnershipError(ownership);
             return;
@@ -77,15 +77,14 @@ public final class UpsertHandler implements WriteHandler {
         int count = upsert.count();
         for (int i = 0; i < count; i++) {
             int bytes = upsert.dimension() * Float.BYTES + upsert.payloadLength(i);
-            commands.recordWrite(collection.id(), upsert.idHigh(i), upsert.idLow(i), bytes);
+            owned.recordWrite(collection.id(), upsert.idHigh(i), upsert.idLow(i), bytes);
         }
-        ExpectedVersionChecker expected = state.expectedVersions();
         if (!expected.allMatch(collection, upsert)) {
             outcome.finishVersionMismatch(expected.mismatchPosition(), expected.actualVersion());
             return;
         }
         long sizeBefore = collection.store().size();
-        writePoints(collection, commands, index);
+        writePoints(collection, owned, index);
         outcome.finish(count, count - (int) (collection.store().size() - sizeBefore));
     }
 
@@ -111,7 +110,7 @@ public final class UpsertHandler implements WriteHandler {
     }
 
     @HotPath
-    private void writePoints(Collection collection, GroupCommands commands, long index) {
+    private void writePoints(Collection collection, OwnedShards owned, long index) {
         DirectBuffer message = upsert.buffer();
         CollectionStore store = collection.store();
         int payloadOffset = upsert.payloadsOffset();
@@ -119,16 +118,16 @@ public final class UpsertHandler implements WriteHandler {
 
         for (int i = 0; i < count; i++) {
             int payloadLength = upsert.payloadLength(i);
-            long version = commands.versionOf(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
+            long version = owned.versionOf(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
             store.put(row.reset(upsert.idHigh(i), upsert.idLow(i), version)
                     .putDense(Objects.requireNonNull(collection.defaultColumn()), message, upsert.vectorOffset(i))
                     .putPayload(message, payloadOffset, payloadLength));
             payloadOffset += payloadLength;
         }
         store.publish();
-        if (commands.tracksChanges()) {
+        if (owned.tracksChanges()) {
             for (int i = 0; i < count; i++) {
-                commands.onPointChanged(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
+                owned.onPointChanged(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.GroupCommands;
 import io.grape.store.deduplication.AppliedEffects;
+import io.grape.store.ownership.OwnedShards;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -13,19 +13,19 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class VersionHistory {
     private record Key(int shard, long index) {}
 
-    private final GroupCommands commands;
+    private final OwnedShards owned;
 
     /** The version base of a shard from a log index on. Shards that never migrated have no entries. */
     private final ConcurrentSkipListMap<Key, Long> bases =
             new ConcurrentSkipListMap<>(Comparator.comparingInt(Key::shard).thenComparingLong(Key::index));
 
-    public VersionHistory(GroupCommands commands) {
-        this.commands = commands;
+    VersionHistory(OwnedShards owned) {
+        this.owned = owned;
     }
 
     /** Records the current epoch of a shard, and forgets those that ended before the change feed starts. */
-    public void record(int shard, long index) {
-        long base = commands.versionBase(shard);
+    void record(int shard, long index) {
+        long base = owned.versionBase(shard);
         if (base == 0) {
             return;
         }
@@ -38,7 +38,7 @@ public final class VersionHistory {
 
     /** Returns the version of a point written by an entry that is still in the change feed. */
     public long versionAt(int collectionId, long idHigh, long idLow, long index) {
-        int shard = commands.shardOf(collectionId, idHigh, idLow);
+        int shard = owned.shardOf(collectionId, idHigh, idLow);
         Map.Entry<Key, Long> base = bases.floorEntry(new Key(shard, index));
         return base != null && base.getKey().shard() == shard ? base.getValue() + index : index;
     }

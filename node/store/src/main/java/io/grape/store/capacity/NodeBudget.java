@@ -64,6 +64,7 @@ public final class NodeBudget {
         return limitBytes;
     }
 
+    /** Counts a store towards the budget. */
     public synchronized void add(PointStore store) {
         PointStore[] updated = Arrays.copyOf(stores, stores.length + 1);
         updated[stores.length] = store;

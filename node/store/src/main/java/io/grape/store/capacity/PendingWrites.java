@@ -22,11 +22,13 @@ public final class PendingWrites {
     private long loggedIndex;
     private long lastInterval;
 
+    /** Counts a write that has been admitted. */
     @HotPath
     public void add(long bytes) {
         admittedBytes.addAndGet(bytes);
     }
 
+    /** Returns the size of the writes that may not have been applied yet. */
     @HotPath
     public long bytes() {
         long settled = settledBytes;

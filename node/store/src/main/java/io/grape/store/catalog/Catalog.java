@@ -1,6 +1,5 @@
 package io.grape.store.catalog;
 
-import io.grape.store.storage.CollectionStore;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.platform.HotPath;
 import java.util.ArrayList;
@@ -8,33 +7,46 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of a group's collections. Each change creates a new catalog, so readers need no
  * synchronization.
+ *
+ * @param <C> {@link Collection} in a data group; the metadata group has only descriptors
  */
-public final class Catalog {
-    /** The empty catalog. */
-    public static final Catalog EMPTY = new Catalog(0, 1, List.of());
+public final class Catalog<C extends CollectionDescriptor> {
 
     private final long revision;
     private final int nextCollectionId;
-    private final List<Collection> all;
-    private final Int2ObjectHashMap<Collection> byId = new Int2ObjectHashMap<>();
-    private final Map<String, Collection> byName = new HashMap<>();
+    private final List<C> all;
+    private final Int2ObjectHashMap<C> byId = new Int2ObjectHashMap<>();
+    private final Map<String, C> byName = new HashMap<>();
 
-    public Catalog(long revision, int nextCollectionId, List<Collection> collections) {
+    private Catalog(long revision, int nextCollectionId, List<C> collections) {
         this.revision = revision;
         this.nextCollectionId = nextCollectionId;
         this.all = collections.stream()
-                .sorted(Comparator.comparingInt(Collection::id))
+                .sorted(Comparator.comparingInt(CollectionDescriptor::id))
                 .toList();
-        for (Collection collection : all) {
+        for (C collection : all) {
             byId.put(collection.id(), collection);
             collection.definition().names().forEach(name -> byName.put(name, collection));
         }
+    }
+
+    /** Returns the catalog of a new cluster. */
+    public static <C extends CollectionDescriptor> Catalog<C> empty() {
+        return new Catalog<>(0, 1, List.of());
+    }
+
+    /** Returns the error message for an id that no collection has. */
+    public static String describeUnknown(int id) {
+        return "no collection has id " + id + "; it may have been dropped, so look it up by name again or create it";
     }
 
     /** Returns the metadata log index of the last change. */
@@ -50,35 +62,27 @@ public final class Catalog {
 
     /** Returns the collection with the given id, or null. */
     @HotPath
-    public @Nullable Collection byId(int id) {
+    public @Nullable C byId(int id) {
         return byId.get(id);
     }
     /** Returns the collection with the given name or alias, or null. */
-    public @Nullable Collection byName(String name) {
+    public @Nullable C byName(String name) {
         return byName.get(name);
     }
     /** Returns all collections by ascending id. */
-    public List<Collection> all() {
+    public List<C> all() {
         return all;
     }
     /** Returns the number of collections. */
     public int size() {
         return byId.size();
     }
-    /** Returns the number of live points in all collections. */
-    public long points() {
-        long points = 0;
-        for (Collection collection : all) {
-            points += collection.store().size();
-        }
-        return points;
-    }
 
     /** Returns the entry that turns the catalog at {@code baseRevision}, or any later one, into this one. */
     public CatalogEntry changesSince(long baseRevision) {
         List<CollectionDefinition> changed = new ArrayList<>();
         List<Integer> unchanged = new ArrayList<>();
-        for (Collection collection : all) {
+        for (C collection : all) {
             if (collection.definition().revision() > baseRevision) {
                 changed.add(collection.definition());
             } else {
@@ -89,23 +93,31 @@ public final class Catalog {
     }
 
     /** Returns a hash of the points, collection ids and revisions. Replicas with equal contents have equal hashes. */
-    public long hash() {
+    public long hash(ToLongFunction<C> pointsHash) {
         long hash = revision * 0xBF58_476D_1CE4_E5B9L;
-        for (Collection collection : all) {
+        for (C collection : all) {
             long definitionHash =
                     collection.id() * 31L + collection.definition().revision();
-            hash += (collection.store().stateHash() ^ definitionHash) * 0x9E37_79B9_7F4A_7C15L;
+            hash += (pointsHash.applyAsLong(collection) ^ definitionHash) * 0x9E37_79B9_7F4A_7C15L;
         }
         return hash;
     }
 
-    /** Returns a catalog in which one collection has another store. */
-    public Catalog withStore(int id, CollectionStore store) {
-        return new Catalog(
+    /** Returns the catalog that an entry describes. The factory is called for each new or changed definition. */
+    public Catalog<C> apply(CatalogEntry entry, Function<CollectionDefinition, C> factory) {
+        List<C> collections = new ArrayList<>();
+        entry.unchanged().forEach(id -> collections.add(Objects.requireNonNull(byId(id), "unchanged collection")));
+        entry.changed().forEach(definition -> collections.add(factory.apply(definition)));
+        return new Catalog<>(entry.revision(), entry.nextCollectionId(), collections);
+    }
+
+    /** Returns the same revision with one collection replaced. */
+    public Catalog<C> with(C replacement) {
+        return new Catalog<>(
                 revision,
                 nextCollectionId,
                 all.stream()
-                        .map(old -> old.id() == id ? new Collection(old.definition(), store) : old)
+                        .map(old -> old.id() == replacement.id() ? replacement : old)
                         .toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.store.catalog;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.TextAnalysis;
@@ -37,10 +38,10 @@ public final class CatalogCost {
      * Checks the free-form values of all collections after an entry. This happens in apply, since {@link
      * FeatureVersion#RELEASE_0_3}, because concurrent requests add up. A catalog that is already too large may shrink.
      */
-    public static void checkValues(Catalog base, CatalogEntry entry) {
+    public static void checkValues(Catalog<?> base, CatalogEntry entry) {
         long growth = 0;
         for (CollectionDefinition definition : entry.changed()) {
-            Collection old = base.byId(definition.id());
+            CollectionDescriptor old = base.byId(definition.id());
             growth += countedValues(definition) - (old == null ? 0 : countedValues(old.definition()));
         }
         if (growth <= 0) {

@@ -1,6 +1,5 @@
 package io.grape.store.catalog;
 
-import io.grape.store.request.Rejections;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
@@ -31,16 +30,17 @@ public final class CatalogEditor {
 
     private static final int MAX_SCHEMA_CHANGES = 512;
 
-    private final Catalog base;
+    private final Catalog<?> base;
     private final long revision;
     private final int maxCollections;
     private final Map<Integer, CollectionDefinition> changed = new TreeMap<>();
-    private final Map<Integer, Collection> unchanged = new TreeMap<>();
+    private final Map<Integer, CollectionDescriptor> unchanged = new TreeMap<>();
     private int nextCollectionId;
     private long changedBytes;
     private int result = 1;
 
-    public CatalogEditor(Catalog base, long revision, int maxCollections) {
+    /** Starts a change of {@code base} by the log entry with index {@code revision}. */
+    public CatalogEditor(Catalog<?> base, long revision, int maxCollections) {
         this.base = base;
         this.revision = revision;
         this.maxCollections = maxCollections;
@@ -50,7 +50,7 @@ public final class CatalogEditor {
 
     /** Creates a collection. Unless {@code mustBeNew}, a matching existing one is accepted. */
     public void create(String name, CollectionSchema schema, boolean mustBeNew) {
-        Collection existing = base.byName(name);
+        CollectionDescriptor existing = base.byName(name);
         if (existing != null && existing.name().equals(name) && !mustBeNew) {
             if (satisfies(existing.schema(), schema)) {
                 result = existing.id();
@@ -73,10 +73,12 @@ public final class CatalogEditor {
         result = nextCollectionId++;
     }
 
+    /** Drops a collection and its aliases. */
     public void drop(int id) {
         unchanged.remove(definition(id).id());
     }
 
+    /** Gives a collection a name that is not in use. */
     public void rename(int id, String name) {
         CollectionDefinition old = definition(id);
         if (!old.name().equals(name)) {
@@ -85,6 +87,7 @@ public final class CatalogEditor {
         }
     }
 
+    /** Changes a schema, and raises its version if the result differs. */
     public void alter(int id, List<SchemaChange> changes) {
         Checks.range("number of schema changes", changes.size(), 0, MAX_SCHEMA_CHANGES);
         CollectionDefinition old = definition(id);
@@ -97,6 +100,7 @@ public final class CatalogEditor {
         }
     }
 
+    /** Applies alias actions in order. */
     public void updateAliases(List<AliasAction> actions) {
         Map<String, Integer> targets = new TreeMap<>();
         base.all()
@@ -105,7 +109,7 @@ public final class CatalogEditor {
         for (AliasAction action : actions) {
             switch (action) {
                 case AliasAction.Create(String alias, String name) -> {
-                    Collection target = base.byName(name);
+                    CollectionDescriptor target = base.byName(name);
                     if (target == null || !target.name().equals(name)) {
                         throw new GrapeException(
                                 ErrorCode.UNKNOWN_COLLECTION,
@@ -129,7 +133,7 @@ public final class CatalogEditor {
         Map<Integer, List<String>> aliasesById = new HashMap<>();
         targets.forEach((alias, id) ->
                 aliasesById.computeIfAbsent(id, _ -> new ArrayList<>()).add(alias));
-        for (Collection collection : base.all()) {
+        for (CollectionDescriptor collection : base.all()) {
             if (targets.containsKey(collection.name())) {
                 checkUnused(collection.name(), "cannot create alias");
             }
@@ -148,7 +152,7 @@ public final class CatalogEditor {
     /** Returns the new revision, or null if nothing changed. */
     public @Nullable CatalogEntry finish() {
         long bytes = changedBytes;
-        for (Collection collection : unchanged.values()) {
+        for (CollectionDescriptor collection : unchanged.values()) {
             bytes += Integer.BYTES + collection.encodedDefinition().length;
         }
         checkSize("all collection definitions", bytes, MAX_CATALOG_BYTES);
@@ -158,6 +162,7 @@ public final class CatalogEditor {
                         revision, nextCollectionId, List.copyOf(changed.values()), List.copyOf(unchanged.keySet()));
     }
 
+    /** Fails with {@code COLLECTION_LIMIT} if an encoded size exceeds its maximum. */
     public static void checkSize(String subject, long bytes, int maxBytes) {
         if (bytes > maxBytes) {
             throw new GrapeException(
@@ -177,15 +182,15 @@ public final class CatalogEditor {
     }
 
     private CollectionDefinition definition(int id) {
-        Collection collection = base.byId(id);
+        CollectionDescriptor collection = base.byId(id);
         if (collection == null) {
-            throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Rejections.unknownCollectionMessage(id));
+            throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(id));
         }
         return collection.definition();
     }
 
     private void checkUnused(String name, String action) {
-        Collection owner = base.byName(name);
+        CollectionDescriptor owner = base.byName(name);
         if (owner != null) {
             throw new GrapeException(
                     ErrorCode.COLLECTION_EXISTS,

@@ -100,6 +100,7 @@ public final class CheckpointCounters {
         return activeStreams;
     }
 
+    /** Sets the number of snapshots being sent. */
     public void activeStreams(int streams) {
         if (activeStreams != streams) {
             activeStreams = streams;
@@ -111,6 +112,7 @@ public final class CheckpointCounters {
         return underRepair;
     }
 
+    /** Sets whether the replica is recovering lost state from its peers. */
     public void setUnderRepair(boolean value) {
         if (underRepair != value) {
             underRepair = value;
@@ -126,6 +128,7 @@ public final class CheckpointCounters {
         return hasCheckpoint ? Math.max(0, nowNs - durableAtNs) : 0;
     }
 
+    /** Sets when the newest checkpoint became durable. */
     public void setDurableAt(long atNs) {
         durableAtNs = atNs;
         hasCheckpoint = true;
@@ -143,6 +146,7 @@ public final class CheckpointCounters {
         completed++;
     }
 
+    /** Counts a checkpoint or snapshot that could not be written. */
     public void countFailed() {
         failed.incrementAndGet();
     }
@@ -153,6 +157,7 @@ public final class CheckpointCounters {
         installed++;
     }
 
+    /** Sets the progress of the snapshot being received. */
     public void setIncomingProgress(long availableBytes, long totalBytes) {
         incomingBytes = availableBytes;
         incomingTotalBytes = totalBytes;

@@ -2,8 +2,8 @@ package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.storage.StagingStores;
 import io.grape.store.state.StateCodec;
+import io.grape.store.storage.StagingStores;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
@@ -36,10 +36,13 @@ import org.slf4j.LoggerFactory;
  * which is read if it is corrupt or missing. Thread-safe.
  */
 public final class CheckpointDirectory {
+    /** Ends the file name of a manifest. */
     public static final String SUFFIX = ".checkpoint";
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
+    /** Ends the file name of a manifest's second copy. */
     public static final String COPY_SUFFIX = ".copy";
+
     private static final String TEMPORARY_SUFFIX = ".next";
     private static final String CORRUPTION_MARKER_SUFFIX = ".damage";
     private static final Pattern STORE_NAME = Pattern.compile("(-?\\d{1,9})(?:([@~])(\\d{1,18}))?");
@@ -66,7 +69,8 @@ public final class CheckpointDirectory {
      * @param directory directory of the manifests; created if missing
      * @param collections parent of the group's store directories; created if missing
      */
-    public CheckpointDirectory(Path directory, Path collections, CheckpointFiles files, CheckpointStep.Listener stepListener) {
+    public CheckpointDirectory(
+            Path directory, Path collections, CheckpointFiles files, CheckpointStep.Listener stepListener) {
         this.directory = directory;
         this.collections = collections;
         this.files = files;
@@ -79,6 +83,7 @@ public final class CheckpointDirectory {
         }
     }
 
+    /** Returns the parent of the store directories. */
     public Path collections() {
         return collections;
     }
@@ -93,6 +98,7 @@ public final class CheckpointDirectory {
         return damage;
     }
 
+    /** Returns the file system. */
     public CheckpointFiles files() {
         return files;
     }
@@ -559,6 +565,7 @@ public final class CheckpointDirectory {
         }
     }
 
+    /** Returns the fault for a failed file operation. */
     public static FaultException ioFailure(String description, Exception cause) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, description + ": " + cause, cause);

@@ -54,7 +54,9 @@ public record CheckpointManifest(
     /** The only supported format version. */
     public static final int FORMAT_VERSION = 2;
 
+    /** Size of the fixed header. */
     public static final int HEADER_BYTES = 48;
+
     static final int SECTION_BYTES = 16;
     static final int LENGTH_OFFSET = 32;
     static final long MAGIC = 0x5450434550415247L; // "GRAPECPT"
@@ -200,6 +202,7 @@ public record CheckpointManifest(
         return plausible ? length : 0;
     }
 
+    /** Returns the checksum of the first {@code length} bytes. */
     public static int crc(byte[] bytes, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
@@ -212,6 +215,7 @@ public record CheckpointManifest(
         }
     }
 
+    /** Returns the fault for unexpected contents of a file. */
     public static FaultException corruptionError(Path path, long offset, String expected, String actual) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,

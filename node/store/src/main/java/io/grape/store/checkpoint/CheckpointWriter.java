@@ -63,7 +63,8 @@ public final class CheckpointWriter {
      * @throws FaultException with {@code RETRY} severity if the disk is full, which keeps the previous checkpoint; or
      *     {@code FAIL_NODE} if a sync fails or the previous checkpoint is corrupt
      */
-    public @Nullable Checkpoint write(StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier cancelled, LongConsumer pause) {
+    public @Nullable Checkpoint write(
+            StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier cancelled, LongConsumer pause) {
         stepListener.reached(CheckpointStep.CAPTURED);
         if (!verifier.tryVerify(cancelled)) {
             LOG.info(

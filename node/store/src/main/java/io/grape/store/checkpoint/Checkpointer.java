@@ -1,8 +1,7 @@
 package io.grape.store.checkpoint;
 
-import io.grape.store.replica.CheckpointResources;
-import io.grape.store.snapshot.ApplyBarrier;
 import io.grape.codecs.FaultException;
+import io.grape.store.group.HostedGroups;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -31,7 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final long CLOSE_TIMEOUT_S = 60;
-    public static final int METADATA_GROUP = 0;
 
     /**
      * Maximum wait for verification on shutdown. After that the final checkpoint is skipped, and the next startup
@@ -45,7 +43,6 @@ public final class Checkpointer implements AutoCloseable {
     private final Executor sharedExecutor;
     private final Consumer<Throwable> onFailure;
     private final NanoClock clock;
-    private final ApplyBarrier barrier = new ApplyBarrier();
     private final CheckpointCounters counters = new CheckpointCounters();
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile @Nullable Checkpoint newest;
@@ -75,7 +72,7 @@ public final class Checkpointer implements AutoCloseable {
         this.newest = recovered;
         this.onFailure = onFailure;
         this.clock = clock;
-        this.dedicatedExecutor = CheckpointResources.newOnDemandPool(1, threadName);
+        this.dedicatedExecutor = OnDemandPool.create(1, threadName);
         this.sharedExecutor = sharedExecutor;
     }
 
@@ -84,10 +81,7 @@ public final class Checkpointer implements AutoCloseable {
         diskFullListener = listener;
     }
 
-    public ApplyBarrier barrier() {
-        return barrier;
-    }
-
+    /** Returns the group's counters. */
     public CheckpointCounters counters() {
         return counters;
     }
@@ -97,6 +91,7 @@ public final class Checkpointer implements AutoCloseable {
         return newest;
     }
 
+    /** Returns the index of the newest durable checkpoint, or 0. */
     public long newestIndex() {
         Checkpoint current = newest;
         return current == null ? 0 : current.index();
@@ -134,7 +129,7 @@ public final class Checkpointer implements AutoCloseable {
     public void submit(StateCapture capture) {
         busy.set(true);
         requested = false;
-        execute(capture.groupId() == METADATA_GROUP ? dedicatedExecutor : sharedExecutor, () -> {
+        execute(capture.groupId() == HostedGroups.METADATA ? dedicatedExecutor : sharedExecutor, () -> {
             try {
                 write(capture);
             } finally {

@@ -26,11 +26,11 @@ import java.util.function.Supplier;
 public final class DamageTracker implements StoreDamage.Policy {
     private final Set<Path> staleChecksums = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isCheckpointRequested = new AtomicBoolean();
-    private volatile Supplier<Catalog> catalog = () -> Catalog.EMPTY;
+    private volatile Supplier<Catalog<Collection>> catalog = Catalog::empty;
     private volatile boolean isSoleReplica;
 
     /** Connects the tracker to a replica that is being opened. No damage is tolerated before. */
-    public void bind(Supplier<Catalog> currentCatalog, boolean isSole) {
+    public void bind(Supplier<Catalog<Collection>> currentCatalog, boolean isSole) {
         catalog = currentCatalog;
         isSoleReplica = isSole;
     }
@@ -72,11 +72,8 @@ public final class DamageTracker implements StoreDamage.Policy {
     }
 
     private void addToStore(StoreSection section, int row, VectorsException mismatch) {
-        // The collection may have been dropped or compacted since the checkpoint.
-        Collection collection = catalog.get().byId(section.collectionId());
-        if (collection != null
-                && collection.store() instanceof MappedStore store
-                && store.directoryName().equals(section.directoryName())) {
+        MappedStore store = section.findStore(catalog.get());
+        if (store != null) {
             store.points().damage().add(row, mismatch);
         }
     }

@@ -18,6 +18,7 @@ public final class MembershipTracker implements EntryApplier {
     private byte[] membership;
     private Consumer<Membership> listener = _ -> {};
 
+    /** Creates a tracker with the membership as of the state machine's applied index. */
     public MembershipTracker(EntryApplier machine, Membership initialMembers) {
         this.machine = machine;
         this.membership = copyBytes(ConfigurationCodec.encode(initialMembers), 0, -1);

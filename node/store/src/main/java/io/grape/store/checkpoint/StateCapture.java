@@ -1,10 +1,9 @@
 package io.grape.store.checkpoint;
 
 import io.grape.store.catalog.Collection;
+import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.segment.StoreManifest;
 import java.util.ArrayList;
@@ -25,16 +24,10 @@ import java.util.Map;
 public record StateCapture(
         int groupId, long index, long term, byte[] membership, byte[] state, List<StoreSection> stores) {
     /** Captures the current state. Apply thread only. */
-    public static StateCapture of(StateMachine machine, int groupId, long index, long term, byte[] membership) {
+    static StateCapture of(StateMachine machine, int groupId, long index, long term, byte[] membership) {
         List<StoreSection> sections = new ArrayList<>();
-        for (Map.Entry<Integer, CollectionStore> entry : machine.storesById().entrySet()) {
-            if (entry.getValue() instanceof PlaceholderStore) {
-                continue;
-            }
-            if (!(entry.getValue() instanceof MappedStore mapped)) {
-                throw new IllegalStateException("collection " + entry.getKey() + " does not have a file-backed store");
-            }
-            PointStore store = mapped.points();
+        for (Map.Entry<Integer, CollectionStore> entry : machine.stores().byId().entrySet()) {
+            PointStore store = MappedStore.of(entry.getValue()).points();
             StoreManifest manifest = store.captureManifest(index);
             sections.add(new StoreSection(
                     entry.getKey(), StoreSection.installedAt(store.directory()), manifest, new int[0][]));
@@ -45,11 +38,9 @@ public record StateCapture(
     }
 
     /** Requests that the index builder make all changed graphs durable. */
-    public static void requestIndexCheckpoints(StateMachine machine) {
-        for (Collection collection : machine.catalog().all()) {
-            if (collection.store() instanceof MappedStore mapped) {
-                mapped.collection().requestIndexCheckpoint();
-            }
+    static void requestIndexCheckpoints(StateMachine machine) {
+        for (Collection collection : machine.stores().collections().all()) {
+            MappedStore.of(collection.store()).collection().requestIndexCheckpoint();
         }
     }
 }

@@ -1,8 +1,12 @@
 package io.grape.store.checkpoint;
 
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.MappedStore;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a checkpoint manifest that describes one collection's store.
@@ -51,7 +55,15 @@ public record StoreSection(int collectionId, long installedAt, StoreManifest man
         return new StoreSection(collectionId, newInstalledAt, manifest, checksums);
     }
 
+    /** Returns the number of checksummed blocks in a file. */
     public static int blockCount(long fileBytes) {
         return (int) Math.min(Integer.MAX_VALUE, (fileBytes - 1) / BLOCK_BYTES + 1);
+    }
+
+    /** Returns the open store of this section, or null if its collection has since been dropped or compacted. */
+    public @Nullable MappedStore findStore(Catalog<Collection> collections) {
+        Collection collection = collections.byId(collectionId);
+        MappedStore store = collection == null ? null : MappedStore.of(collection.store());
+        return store != null && store.directoryName().equals(directoryName()) ? store : null;
     }
 }

@@ -1,16 +1,16 @@
 package io.grape.store.compaction;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.StoreOpener;
-import io.grape.store.recovery.CheckpointRecovery;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.codecs.GrapeException;
 import io.grape.store.catalog.Collection;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.StoreOpener;
+import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.recovery.CheckpointRecovery;
+import io.grape.store.request.DamagedPoints;
+import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.CompactionRequests;
-import io.grape.store.request.DamagedPoints;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.StoreCompaction;
 import io.grape.vectors.model.DamagedPointException;
@@ -115,10 +115,8 @@ public final class CompactionScheduler {
         if (inProgress != null) {
             names.add(inProgress);
         }
-        for (CollectionStore store : machine.storesById().values()) {
-            if (store instanceof MappedStore mapped) {
-                names.add(mapped.directoryName());
-            }
+        for (CollectionStore store : machine.stores().byId().values()) {
+            names.add(MappedStore.of(store).directoryName());
         }
         // Read these last: a store is registered as retired before it leaves the catalog.
         names.addAll(retiredStores.directories());
@@ -133,13 +131,14 @@ public final class CompactionScheduler {
             if (job != null) {
                 return advance(job, nowNs);
             }
-            if (request != null || machine.compactionRequests().hasPending()) {
+            if (request != null || machine.stores().compactionRequests().hasPending()) {
                 return serveRequest(nowNs);
             }
             return nowNs - nextCheckNs < 0 ? 0 : startIfDue(nowNs);
         } catch (DamagedPointException damage) {
             // The store has recorded the point, and is not due again while that is damaged.
-            Collection requested = request == null ? null : machine.catalog().byId(request.collectionId());
+            Collection requested =
+                    request == null ? null : machine.stores().collections().byId(request.collectionId());
             if (request != null && requested != null) {
                 request.outcome().completeExceptionally(DamagedPoints.error(requested, damage));
             }
@@ -180,9 +179,11 @@ public final class CompactionScheduler {
         if (request != null && !request.outcome().isDone()) {
             return 0;
         }
-        request = machine.compactionRequests().next();
-        Collection collection = request == null ? null : machine.catalog().byId(request.collectionId());
-        if (collection != null && collection.store() instanceof MappedStore mapped) {
+        request = machine.stores().compactionRequests().next();
+        Collection collection =
+                request == null ? null : machine.stores().collections().byId(request.collectionId());
+        if (collection != null) {
+            MappedStore mapped = MappedStore.of(collection.store());
             releaseJournalSpace.run();
             if (StoreCompaction.hasGarbage(mapped.points())) {
                 mapped.disk().refresh();
@@ -203,9 +204,9 @@ public final class CompactionScheduler {
         if (!retiredStores.isEmpty()) {
             return 0;
         }
-        for (Collection collection : machine.catalog().all()) {
-            if (collection.store() instanceof MappedStore mapped
-                    && policy.isDue(mapped.points(), machine.commands().tracksChanges(), nowNs)
+        for (Collection collection : machine.stores().collections().all()) {
+            MappedStore mapped = MappedStore.of(collection.store());
+            if (policy.isDue(mapped.points(), machine.stores().isExporting(), nowNs)
                     && mapped.disk().fitsCompaction(mapped.points().liveBytes())) {
                 start(collection.id(), mapped, nowNs);
                 return 1;
@@ -232,10 +233,7 @@ public final class CompactionScheduler {
             throw new IllegalStateException("cannot compact " + points.directory() + " into itself");
         }
         targetDirectory = section.directoryName();
-        if (!(opener.open(directory.prepareStorePath(section.directoryName()), section)
-                instanceof MappedStore target)) {
-            throw new IllegalStateException("collection " + collectionId + " does not have a file-backed store");
-        }
+        MappedStore target = MappedStore.of(opener.open(directory.prepareStorePath(section.directoryName()), section));
         target.setDamagePolicy(directory.damage());
         StoreCompaction compaction = new StoreCompaction(points, target.points());
         minIndexLag = Long.MAX_VALUE;
@@ -254,7 +252,7 @@ public final class CompactionScheduler {
     }
 
     private int advance(Job job, long nowNs) {
-        Collection collection = machine.catalog().byId(job.collectionId());
+        Collection collection = machine.stores().collections().byId(job.collectionId());
         if (collection == null
                 || !collection.store().equals(job.source())
                 || !job.target().points().damage().isEmpty()) {
@@ -291,7 +289,7 @@ public final class CompactionScheduler {
             return 0;
         }
         job.compaction().finish();
-        machine.replaceStore(collection, job.target());
+        machine.stores().replace(collection, job.target());
         activeJob = null;
         targetDirectory = null;
         replaced.add(job.source().points().directory());

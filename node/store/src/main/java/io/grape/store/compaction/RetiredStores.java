@@ -30,6 +30,7 @@ public final class RetiredStores implements StoreDisposal {
 
     private record PendingClose(String directory, JoinableTask<Boolean> task) {}
 
+    /** Creates an empty set that closes stores on the given executor. */
     public RetiredStores(Executor closer) {
         this.closer = closer;
     }
@@ -37,17 +38,12 @@ public final class RetiredStores implements StoreDisposal {
     /** Retains a store's directory before the store leaves the catalog, so that it is never unreferenced. */
     @Override
     public void beforeDiscard(CollectionStore store) {
-        if (store instanceof MappedStore mapped) {
-            directories.add(mapped.directoryName());
-        }
+        directories.add(MappedStore.of(store).directoryName());
     }
 
     @Override
     public void discard(CollectionStore store) {
-        if (!(store instanceof MappedStore mapped)) {
-            store.discard();
-            return;
-        }
+        MappedStore mapped = MappedStore.of(store);
         Runnable finishClose = mapped.beginDiscard();
         JoinableTask<Boolean> task = new JoinableTask<>(() -> {
             finishClose.run();

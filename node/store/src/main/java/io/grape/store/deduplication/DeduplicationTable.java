@@ -1,10 +1,10 @@
 package io.grape.store.deduplication;
 
-import io.grape.store.migration.GroupRows;
 import io.grape.platform.HotPath;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -40,6 +40,7 @@ public final class DeduplicationTable {
     private long timeMs;
     private long windowsHash;
 
+    /** Creates an empty table for up to {@code maxClients} clients. */
     public DeduplicationTable(int maxClients) {
         this.maxClients = maxClients;
     }
@@ -160,7 +161,7 @@ public final class DeduplicationTable {
     }
 
     /** Visits each client's encoded window, by ascending client id. */
-    public void forEach(GroupRows.ClientConsumer consumer) {
+    public void forEach(ClientConsumer consumer) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(8192);
         long[] ids = new long[windows.size()];
         int count = 0;
@@ -225,5 +226,12 @@ public final class DeduplicationTable {
     /** Returns an order-independent hash of the table in constant time. */
     public long hash() {
         return DeduplicationWindow.mix(DeduplicationWindow.mix(windowsHash + evictedThrough) + timeMs);
+    }
+
+    /** Receives encoded deduplication windows. */
+    @FunctionalInterface
+    public interface ClientConsumer {
+        /** Receives one client's window. The buffer is valid only during the call. */
+        void accept(long clientId, DirectBuffer window, int length);
     }
 }

@@ -1,13 +1,13 @@
 package io.grape.store.deduplication;
 
-import io.grape.store.request.UpdateCounts;
-import io.grape.store.request.Replies;
-import io.grape.store.request.Rejections;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.request.Rejections;
+import io.grape.store.request.Replies;
+import io.grape.store.request.UpdateCounts;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class WriteDeduplicator {
         this.replies = replies;
     }
 
-    /** Merges a client's deduplication window from another group. */
+    /** Merges a client's deduplication window from another group. Local outcomes other than {@code NOT_OWNER} take precedence. */
     public void merge(long clientId, ByteBuffer window, long entryIndex) {
         clients.merge(clientId, window, entryIndex);
         clientCount = clients.size();
@@ -145,7 +145,7 @@ public final class WriteDeduplicator {
         replies.updated(sessionId, correlationId, index, counts, false);
     }
 
-    /** Like {@link #finishRejected(ErrorCode)}, but does not read the request, so an {@link EntryTask} may call it. */
+    /** Like {@link #finishRejected(ErrorCode)}, but does not read the request, so an {@code EntryTask} may call it. */
     public void finishRejected(GrapeException reason) {
         currentWindow().put(sequence, index, 0, (short) reason.code().value());
         endWrite();

@@ -2,6 +2,7 @@ package io.grape.store.digest;
 
 import io.grape.codecs.sbe.DigestResultDecoder;
 import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
 import java.util.function.IntPredicate;
 
 /** Receives a group's consistency check entries as they are applied. Called on the apply thread. */
@@ -9,7 +10,7 @@ public interface ConsistencyCheckListener {
     /** Ignores all entries. */
     ConsistencyCheckListener NONE = new ConsistencyCheckListener() {
         @Override
-        public void onMark(long index, Catalog catalog, IntPredicate owns) {}
+        public void onMark(long index, Catalog<Collection> catalog, IntPredicate owns) {}
 
         @Override
         public void onLeaderResult(DigestResultDecoder result) {}
@@ -20,7 +21,7 @@ public interface ConsistencyCheckListener {
      *
      * @param owns tests whether the group currently owns a shard
      */
-    void onMark(long index, Catalog catalog, IntPredicate owns);
+    void onMark(long index, Catalog<Collection> catalog, IntPredicate owns);
 
     /** Receives the leader's digests. The decoder is valid only during the call. */
     void onLeaderResult(DigestResultDecoder result);

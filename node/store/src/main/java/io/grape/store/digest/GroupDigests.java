@@ -2,8 +2,9 @@ package io.grape.store.digest;
 
 import io.grape.codecs.sbe.DigestResultDecoder;
 import io.grape.shards.migration.ContentDigest;
-import io.grape.store.events.StoreEvents;
 import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.events.StoreEvents;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.HashSet;
@@ -54,7 +55,7 @@ public final class GroupDigests implements CheckResult, ConsistencyCheckListener
     }
 
     @Override
-    public void onMark(long index, Catalog catalog, IntPredicate owns) {
+    public void onMark(long index, Catalog<Collection> catalog, IntPredicate owns) {
         ShardDigestScan replaced = nextScan.getAndSet(new ShardDigestScan(index, shardBits, catalog, owns));
         if (replaced != null) {
             replaced.close();

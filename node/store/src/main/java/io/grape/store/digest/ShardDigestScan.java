@@ -32,7 +32,7 @@ final class ShardDigestScan implements AutoCloseable {
 
     private record Cursor(Collection collection, PointReader reader) {}
 
-    ShardDigestScan(long index, int shardBits, Catalog catalog, IntPredicate owns) {
+    ShardDigestScan(long index, int shardBits, Catalog<Collection> catalog, IntPredicate owns) {
         this.index = index;
         this.shardBits = shardBits;
         for (int shard = 0; shard < 1 << shardBits; shard++) {

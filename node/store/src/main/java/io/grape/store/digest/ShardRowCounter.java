@@ -26,7 +26,7 @@ public final class ShardRowCounter implements AutoCloseable {
     static final long POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final int shardBits;
-    private final Supplier<Catalog> catalog;
+    private final Supplier<Catalog<Collection>> catalog;
     private final Quarantine quarantine;
     private final ArrayDeque<CollectionScan> remaining = new ArrayDeque<>();
     private final IdentityHashMap<CollectionStore, StoreCounter> counters = new IdentityHashMap<>();
@@ -95,7 +95,7 @@ public final class ShardRowCounter implements AutoCloseable {
      * @param catalog supplies the group's current catalog
      * @param quarantine receives any corruption found
      */
-    public ShardRowCounter(int shardCount, Supplier<Catalog> catalog, Quarantine quarantine) {
+    public ShardRowCounter(int shardCount, Supplier<Catalog<Collection>> catalog, Quarantine quarantine) {
         this.quarantine = quarantine;
         this.shardBits = Integer.numberOfTrailingZeros(shardCount);
         this.catalog = catalog;
@@ -137,7 +137,7 @@ public final class ShardRowCounter implements AutoCloseable {
      * Returns a hash that changes with the rows, the collections or the store instances. Instances matter because a
      * compacted store has the same points, but fewer deleted rows and no shard index.
      */
-    private static long fingerprint(Catalog current) {
+    private static long fingerprint(Catalog<Collection> current) {
         long hash = 1;
         for (Collection collection : current.all()) {
             CollectionStore store = collection.store();
@@ -167,7 +167,7 @@ public final class ShardRowCounter implements AutoCloseable {
     }
 
     private void startScan() {
-        Catalog current = catalog.get();
+        Catalog<Collection> current = catalog.get();
         isScanning = true;
         lastFingerprint = fingerprint(current);
         int knownStores = 0;

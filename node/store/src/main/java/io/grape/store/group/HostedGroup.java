@@ -2,6 +2,7 @@ package io.grape.store.group;
 
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.GroupStatus;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.state.StateMachine;
 import java.util.function.LongSupplier;
@@ -32,5 +33,11 @@ public record HostedGroup(
     @HotPath
     public boolean isQuarantined() {
         return state.quarantine().isActive();
+    }
+
+    /** Returns the state machine of a data group. Must not be called for the metadata group. */
+    @HotPath
+    public DataStateMachine data() {
+        return (DataStateMachine) state;
     }
 }

@@ -164,7 +164,7 @@ public final class HostedGroups {
         Quarantine quarantine = group.state().quarantine();
         String problem = "the replica of group " + group.groupId() + " on node " + nodeId + " is quarantined: "
                 + quarantine.reason();
-        return !group.state().toleratesDamage()
+        return !group.state().stores().toleratesDamage()
                         && members(group.groupId()).stream()
                                 .anyMatch(member -> member != nodeId
                                         && !quarantinedPeers(group.groupId()).contains(member))

@@ -39,7 +39,7 @@ public final class SealedState {
     /** Captures the current state of the source group. Apply thread only. */
     public static SealedState of(GroupRows rows) {
         Map<Long, byte[]> clients = new TreeMap<>();
-        rows.forEachClient((clientId, window, length) -> {
+        rows.deduplicator().clients().forEach((clientId, window, length) -> {
             byte[] bytes = new byte[length];
             window.getBytes(0, bytes);
             clients.put(clientId, bytes);
@@ -62,7 +62,7 @@ public final class SealedState {
 
     void mergeClientsInto(GroupRows rows, long index) {
         clients.forEach((clientId, window) ->
-                rows.mergeClient(clientId, ByteBuffer.wrap(window).order(ByteOrder.LITTLE_ENDIAN), index));
+                rows.deduplicator().merge(clientId, ByteBuffer.wrap(window).order(ByteOrder.LITTLE_ENDIAN), index));
     }
 
     /** Serializes the state deterministically. */

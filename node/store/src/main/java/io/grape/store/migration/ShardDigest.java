@@ -24,7 +24,7 @@ public final class ShardDigest {
     }
 
     /** Returns the parts that exist in a catalog. Apply thread only. */
-    static Set<Long> partsOf(Catalog catalog) {
+    static Set<Long> partsOf(Catalog<Collection> catalog) {
         Set<Long> parts = new TreeSet<>();
         for (Collection collection : catalog.all()) {
             parts.add(part(collection.id(), Row.PAYLOAD));

@@ -3,8 +3,8 @@ package io.grape.store.migration;
 import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.CollectionStore;
 import io.grape.store.state.EntryTask;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IdFilter;
 import io.grape.vectors.model.Row;
@@ -30,7 +30,7 @@ public final class ShardRows {
     }
 
     /** Returns a task that adds the published rows of each shard in the map to that shard's digest. */
-    public EntryTask digest(Catalog catalog, Map<Integer, ShardDigest> digests) {
+    public EntryTask digest(Catalog<Collection> catalog, Map<Integer, ShardDigest> digests) {
         return scan(catalog, digests.keySet(), CollectionStore::newReader, collection -> reader -> {
             Row row = reader.row();
             Objects.requireNonNull(digests.get(shardOf(collection.id(), row.idHigh(), row.idLow())))
@@ -40,7 +40,7 @@ public final class ShardRows {
     }
 
     /** Returns a task that deletes the rows of the given shards. The caller publishes the stores. */
-    public EntryTask delete(Catalog catalog, Set<Integer> shards) {
+    public EntryTask delete(Catalog<Collection> catalog, Set<Integer> shards) {
         return scan(catalog, shards, store -> store.newReader().skipValues(), collection -> reader -> {
             collection.store().delete(reader.idHigh(), reader.idLow());
             return 0;
@@ -48,7 +48,7 @@ public final class ShardRows {
     }
 
     private EntryTask scan(
-            Catalog catalog,
+            Catalog<Collection> catalog,
             Set<Integer> shardIds,
             Function<CollectionStore, PointReader> readers,
             Function<Collection, ToIntFunction<PointReader>> visitors) {

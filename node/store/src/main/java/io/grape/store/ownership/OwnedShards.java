@@ -20,14 +20,14 @@ import io.grape.shards.migration.group.ShardAccess;
 import io.grape.shards.migration.group.ShardChanges;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.digest.ConsistencyCheckListener;
+import io.grape.store.events.StoreEvents;
+import io.grape.store.migration.GroupRows;
 import io.grape.store.migration.SealedState;
 import io.grape.store.migration.ShardDigest;
 import io.grape.store.migration.ShardRows;
 import io.grape.store.migration.StagedShards;
-import io.grape.store.storage.CollectionStore;
 import io.grape.store.state.EntryTask;
-import io.grape.store.state.GroupCommands;
-import io.grape.store.migration.GroupRows;
+import io.grape.store.storage.CollectionStore;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots. {@link #ownershipVersion} acts as a seqlock: it is odd while a shard's rows are being published or hidden, so
  * that a search can detect an inconsistent read.
  */
-public final class OwnedShards implements GroupCommands {
+public final class OwnedShards {
     /** Maximum number of migration commands per log entry, which keeps an entry within 2 KiB. */
     public static final int MAX_COMMANDS_PER_ENTRY = 30;
 
@@ -78,7 +78,6 @@ public final class OwnedShards implements GroupCommands {
     private @Nullable GroupRows rows;
     private volatile ReadableShards readableShards = ReadableShards.NONE;
     private volatile long ownershipVersion;
-    private @Nullable EntryTask task;
     private long chunksHash;
     private Set<Integer> migratedShards = Set.of();
     private ConsistencyCheckListener checkListener = ConsistencyCheckListener.NONE;
@@ -109,18 +108,18 @@ public final class OwnedShards implements GroupCommands {
         publishAll();
     }
 
-    @Override
+    /** Provides access to the group's points and client sessions. Call once, before the first entry. */
     public void bind(GroupRows groupRows) {
         rows = groupRows;
         staged.bind(groupRows);
     }
 
-    @Override
+    /** Returns the number of shards in the cluster. */
     public int shardCount() {
         return 1 << shardBits;
     }
 
-    @Override
+    /** Returns the shard of a point. */
     @HotPath
     public int shardOf(int collectionId, long idHigh, long idLow) {
         return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
@@ -170,13 +169,13 @@ public final class OwnedShards implements GroupCommands {
         return sealedStates.get(shard);
     }
 
-    @Override
+    /** Returns {@link #checkShard} for a point's shard. */
     @HotPath
     public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
         return checkShard(shardOf(collectionId, idHigh, idLow));
     }
 
-    @Override
+    /** Returns {@code OK} for a writable shard, {@code MIGRATING} if the write can be retried, or {@code NOT_OWNER}. */
     @HotPath
     public ErrorCode checkShard(int shard) {
         return switch (shards.access(shard)) {
@@ -187,13 +186,12 @@ public final class OwnedShards implements GroupCommands {
     }
 
     /** Combines the shard epoch with the log index, so that a later owner always assigns higher versions. */
-    @Override
     @HotPath
     public long versionOf(int collectionId, long idHigh, long idLow, long index) {
         return hasMigrated ? versionOf(epochs[shardOf(collectionId, idHigh, idLow)], index) : index;
     }
 
-    @Override
+    /** Returns the number that {@link #versionOf} currently adds to the log index for the points of a shard. */
     public long versionBase(int shard) {
         return versionOf(epochs[shard], 0);
     }
@@ -214,18 +212,18 @@ public final class OwnedShards implements GroupCommands {
         return epochs[shard];
     }
 
-    @Override
+    /** Returns whether {@link #onPointChanged} must be called for each written point. */
     @HotPath
     public boolean tracksChanges() {
         return shards.isExporting();
     }
 
-    @Override
+    /** Records that an entry upserts or deletes a point. */
     public void onPointChanged(int collectionId, long idHigh, long idLow, long index) {
         shards.recordChange(shardOf(collectionId, idHigh, idLow), collectionId, idHigh, idLow, index);
     }
 
-    @Override
+    /** Counts an upsert or delete towards its shard's load. Call before version conditions are checked. */
     @HotPath
     public void recordWrite(int collectionId, long idHigh, long idLow, int bytes) {
         counters.recordWrite(shardOf(collectionId, idHigh, idLow), bytes);
@@ -237,32 +235,33 @@ public final class OwnedShards implements GroupCommands {
         return counters;
     }
 
-    @Override
-    public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
+    /** Starts to apply a committed command. Returns its remaining work, or null if the command is unknown. */
+    public @Nullable EntryTask apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
         migratedShards = Set.of();
         if (templateId == GroupMigrationCommandDecoder.TEMPLATE_ID) {
             Map<Integer, ShardMigrationCommand> commands = ShardMigrationCommand.read(payload, offset, length);
             hash.subtract(commands.keySet());
-            task = start(ShardMigrationCommand.action(payload, offset), commands, index)
-                    .thenRun(() -> publish(commands.keySet()));
-            return true;
+            GroupMigrationAction action = ShardMigrationCommand.action(payload, offset);
+            commands.forEach(
+                    (shard, command) -> StoreEvents.migrationStep(command.migrationId(), shard, action.name(), index));
+            return start(action, commands, index).thenRun(() -> publish(commands.keySet()));
         }
         if (templateId == ImportChunkDecoder.TEMPLATE_ID) {
             chunk.wrapAndApplyHeader(payload, offset, header);
             hash.subtract(Set.of(chunk.shard()));
             onChunk();
             publish(Set.of(chunk.shard()));
-            return true;
+            return EntryTask.DONE;
         }
         if (templateId == DigestMarkDecoder.TEMPLATE_ID) {
             checkListener.onMark(index, rows().catalog(), this::owns);
-            return true;
+            return EntryTask.DONE;
         }
         if (templateId == DigestResultDecoder.TEMPLATE_ID) {
             checkListener.onLeaderResult(new DigestResultDecoder().wrapAndApplyHeader(payload, offset, header));
-            return true;
+            return EntryTask.DONE;
         }
-        return false;
+        return null;
     }
 
     /** Sets the listener that enables consistency checks. Call before the first entry is applied. */
@@ -271,16 +270,8 @@ public final class OwnedShards implements GroupCommands {
     }
 
     /** Returns the shards gained or lost by the last command, for which change subscribers must switch logs. */
-    @Override
     public Set<Integer> migratedShards() {
         return migratedShards;
-    }
-
-    @Override
-    public @Nullable EntryTask takeTask() {
-        EntryTask taken = task;
-        task = null;
-        return taken;
     }
 
     private EntryTask start(GroupMigrationAction action, Map<Integer, ShardMigrationCommand> commands, long index) {
@@ -319,11 +310,7 @@ public final class OwnedShards implements GroupCommands {
     }
 
     private GroupRows rows() {
-        GroupRows bound = rows;
-        if (bound == null) {
-            throw new IllegalStateException("bind() has not been called");
-        }
-        return bound;
+        return Objects.requireNonNull(rows, "bind() has not been called");
     }
 
     private EntryTask seal(Map<Integer, ShardMigrationCommand> commands, long index) {
@@ -333,7 +320,7 @@ public final class OwnedShards implements GroupCommands {
                 .filter(shard -> shards.access(shard) == ShardAccess.OWNED)
                 .forEach(shard -> digests.put(shard, new ShardDigest()));
         if (digests.isEmpty()) {
-            return () -> true;
+            return EntryTask.DONE;
         }
         SealedState state = SealedState.of(rows());
         byte[] encoded = state.encode();
@@ -402,7 +389,7 @@ public final class OwnedShards implements GroupCommands {
         return stagedBytes.get(shard);
     }
 
-    @Override
+    /** Returns the size of the staged points that will soon need space in the stores. */
     @HotPath
     public long incomingBytes() {
         return staged.bytes();
@@ -457,7 +444,7 @@ public final class OwnedShards implements GroupCommands {
         }
     }
 
-    @Override
+    /** Serializes the state deterministically. */
     public byte[] save() {
         return OwnedShardsCodec.encode(
                 new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), staged.encode(), sealedStates));
@@ -467,7 +454,6 @@ public final class OwnedShards implements GroupCommands {
      * Starts an ownership change that lasts until {@link #onLoaded}, because the stores and the shard set may not match
      * in between.
      */
-    @Override
     public void load(byte[] state) {
         beginChange();
         OwnedShardsCodec.State saved = OwnedShardsCodec.decode(state, shardCount());
@@ -481,12 +467,12 @@ public final class OwnedShards implements GroupCommands {
         publishAll();
     }
 
-    @Override
+    /** Call once the stores of the loaded state are installed and the previous stores are discarded. */
     public void onLoaded() {
         endChange();
     }
 
-    @Override
+    /** Returns a hash of the state. */
     public long hash() {
         return hash.value();
     }

@@ -6,12 +6,12 @@ import io.grape.codecs.sbe.CompactCollectionDecoder;
 import io.grape.codecs.sbe.CompactionReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.store.group.HostedGroup;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.CompactionRequests;
-import io.grape.store.storage.MappedStore;
+import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
+import io.grape.store.storage.CompactionRequests;
+import io.grape.store.storage.MappedStore;
 import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -29,11 +29,11 @@ final class CompactHandler implements ReadHandler {
         if (group.appliedIndex().getAsLong() < message.afterIndex()) {
             return ErrorCode.BACK_PRESSURE;
         }
-        Collection collection = group.state().catalog().byId(request.collectionId());
+        Collection collection = group.state().stores().collections().byId(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }
-        CompactionRequests requests = group.state().compactionRequests();
+        CompactionRequests requests = group.state().stores().compactionRequests();
         CompactionRequests.Request compaction = requests.find(message.requestId());
         if (compaction == null) {
             compaction = requests.submit(message.requestId(), collection.id(), diskBytes(collection));
@@ -55,8 +55,6 @@ final class CompactHandler implements ReadHandler {
     }
 
     private static long diskBytes(Collection collection) {
-        return collection.store() instanceof MappedStore mapped
-                ? mapped.points().measureDiskBytes()
-                : 0;
+        return MappedStore.of(collection.store()).points().measureDiskBytes();
     }
 }

@@ -9,11 +9,11 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.QueryReplyEncoder;
 import io.grape.model.Checks;
 import io.grape.model.PointId;
-import io.grape.store.group.HostedGroup;
-import io.grape.store.stage.StageExecutor;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.CollectionStore;
+import io.grape.store.group.HostedGroup;
 import io.grape.store.request.ResponseSender;
+import io.grape.store.stage.StageExecutor;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.StoreView;
@@ -35,7 +35,7 @@ final class ExportHandler implements ReadHandler {
     private final ResponseSender replies;
     private final ResultReservation reservation;
     private final StoreReaderCache<StoreView> views;
-    private final ShardOwnershipGuard ownership;
+    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
     private final ExportRowsDecoder export = new ExportRowsDecoder();
 
     ExportHandler(QueryContext context, ResponseSender replies) {
@@ -43,7 +43,6 @@ final class ExportHandler implements ReadHandler {
         this.replies = replies;
         this.reservation = new ResultReservation(context.resultBudget());
         this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
-        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
 
     @Override
@@ -51,7 +50,7 @@ final class ExportHandler implements ReadHandler {
         Checks.range("pageBytes", request.decode(export).pageBytes(), 1, MAX_PAGE_BYTES);
         // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
         ownership.begin(group);
-        Collection collection = group.state().catalog().byId(request.collectionId());
+        Collection collection = group.data().catalog().byId(request.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
         }

@@ -9,12 +9,12 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.model.PointId;
 import io.grape.platform.HotPath;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.catalog.Collection;
-import io.grape.store.storage.CollectionStore;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -67,7 +67,7 @@ final class GetHandler implements ReadHandler {
         request.decode(get);
         long sessionId = get.sessionId();
         long correlationId = get.correlationId();
-        Collection collection = group.state().catalog().byId(get.collectionId());
+        Collection collection = group.data().catalog().byId(get.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
         }
@@ -113,9 +113,8 @@ final class GetHandler implements ReadHandler {
 
     @HotPath
     private static void recordRead(HostedGroup group, Collection collection, long idHigh, long idLow) {
-        if (group.state().commands() instanceof OwnedShards owned) {
-            owned.counters().recordRead(owned.shardOf(collection.id(), idHigh, idLow));
-        }
+        OwnedShards owned = group.data().shards();
+        owned.counters().recordRead(owned.shardOf(collection.id(), idHigh, idLow));
     }
 
     /** A migrating shard stays readable, because no other group accepts writes to it while this group owns it. */
@@ -124,7 +123,7 @@ final class GetHandler implements ReadHandler {
         GetDecoder.PointsDecoder points = request.decode(get).points();
         while (points.hasNext()) {
             PointIdDecoder id = points.next().id();
-            ErrorCode code = group.state().commands().checkOwnership(collection.id(), id.high(), id.low());
+            ErrorCode code = group.data().shards().checkOwnership(collection.id(), id.high(), id.low());
             if (code != ErrorCode.OK && code != ErrorCode.MIGRATING) {
                 return code;
             }

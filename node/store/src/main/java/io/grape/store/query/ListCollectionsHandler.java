@@ -6,11 +6,11 @@ import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.store.group.HostedGroup;
-import io.grape.store.group.HostedGroups;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.MappedStore;
+import io.grape.store.catalog.CollectionDescriptor;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
 import io.grape.store.request.ResponseSender;
 import io.grape.vectors.query.WorkMeter;
 import java.util.List;
@@ -29,19 +29,20 @@ final class ListCollectionsHandler implements ReadHandler {
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         long index = group.appliedIndex().getAsLong();
-        Catalog catalog = group.state().catalog();
-        String name = request.decode(new ListCollectionsDecoder()).name();
-        Collection named = catalog.byName(name);
         boolean isMetadata = group.groupId() == HostedGroups.METADATA;
+        Catalog<Collection> stored = group.state().stores().collections();
+        Catalog<?> catalog = isMetadata ? group.state().catalog() : stored;
+        String name = request.decode(new ListCollectionsDecoder()).name();
+        CollectionDescriptor named = catalog.byName(name);
         Principal caller = replies.principal(request.sessionId());
         // The error is the same whether or not the collection exists.
         if (isMetadata && !name.isEmpty() && !caller.mayAccess(named == null ? name : named.name())) {
             return request.reject(ErrorCode.FORBIDDEN, caller.describeDenial("access to '%.255s'".formatted(name)));
         }
         // During a change, a data group may resolve the name differently, so it reports all of its counts.
-        List<Collection> candidates =
+        List<? extends CollectionDescriptor> candidates =
                 name.isEmpty() || !isMetadata ? catalog.all() : named == null ? List.of() : List.of(named);
-        List<Collection> all = candidates.stream()
+        List<? extends CollectionDescriptor> all = candidates.stream()
                 .filter(collection -> caller.mayAccess(collection.name()))
                 .toList();
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
@@ -54,13 +55,15 @@ final class ListCollectionsHandler implements ReadHandler {
                 .revision(catalog.revision())
                 .minRevision(catalog.revision());
         CollectionsReplyEncoder.CollectionsEncoder entries = collections.collectionsCount(all.size());
-        for (Collection collection : all) {
+        for (CollectionDescriptor collection : all) {
             byte[] definition = collection.encodedDefinition();
+            Collection local = stored.byId(collection.id());
             entries.next()
                     .collectionId(collection.id())
-                    .points(collection.store().size())
-                    .unindexedVectors(collection.store() instanceof MappedStore mapped ? mapped.unindexedRows() : 0)
-                    .unindexedPayloads(collection.store().payloadIndex().pendingRows())
+                    .points(local == null ? 0 : local.store().size())
+                    .unindexedVectors(local == null ? 0 : local.store().unindexedRows())
+                    .unindexedPayloads(
+                            local == null ? 0 : local.store().payloadIndex().pendingRows())
                     .putDefinition(definition, 0, isMetadata ? definition.length : 0);
         }
         replies.send(request.sessionId(), reply, collections.limit());

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  *
  * @param identity details of this node
  * @param groups local replicas and the shard table
+ * @param cluster the state of the metadata group
  * @param limits request limits
  * @param maxReplyLength maximum reply size in bytes
  * @param resultBudget bounds the results that all handlers are building
@@ -25,18 +26,20 @@ import java.util.function.Supplier;
 public record QueryContext(
         NodeIdentity identity,
         HostedGroups groups,
+        ClusterSummary cluster,
         NodeLimits limits,
         int maxReplyLength,
         MemoryBudget resultBudget,
         Supplier<List<Problem>> problems) {
     /** Creates a context whose handlers together may build one reply of the maximum size. */
-    public QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimits limits, int maxReplyLength) {
-        this(identity, groups, limits, maxReplyLength, new MemoryBudget(maxReplyLength), List::of);
+    public QueryContext(
+            NodeIdentity identity, HostedGroups groups, ClusterSummary cluster, NodeLimits limits, int maxReplyLength) {
+        this(identity, groups, cluster, limits, maxReplyLength, new MemoryBudget(maxReplyLength), List::of);
     }
 
     /** Returns a copy whose status replies carry the supplied problems. */
     public QueryContext withProblems(Supplier<List<Problem>> source) {
-        return new QueryContext(identity, groups, limits, maxReplyLength, resultBudget, source);
+        return new QueryContext(identity, groups, cluster, limits, maxReplyLength, resultBudget, source);
     }
 
     /**

@@ -10,14 +10,14 @@ import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.ownership.ReadableShards;
 import io.grape.store.index.PayloadSearcher;
+import io.grape.store.ownership.ReadableShards;
+import io.grape.store.request.ResponseSender;
 import io.grape.store.stage.StageContext;
 import io.grape.store.stage.StageExecutor;
-import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
-import io.grape.store.request.ResponseSender;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
@@ -33,7 +33,7 @@ final class QueryHandler implements ReadHandler {
     private final ResponseSender replies;
     private final ResultReservation reservation;
     private final StoreReaderCache<StoreView> views;
-    private final ShardOwnershipGuard ownership;
+    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
     private final QueryDecoder query = new QueryDecoder();
 
     QueryHandler(QueryContext context, ResponseSender replies) {
@@ -41,7 +41,6 @@ final class QueryHandler implements ReadHandler {
         this.replies = replies;
         this.reservation = new ResultReservation(context.resultBudget());
         this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
-        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
 
     @Override
@@ -59,7 +58,7 @@ final class QueryHandler implements ReadHandler {
         List<Stage> stages = StageCodec.decode(body);
         // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
         ownership.begin(group);
-        Collection collection = group.state().catalog().byId(request.collectionId());
+        Collection collection = group.data().catalog().byId(request.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
         }

@@ -5,9 +5,9 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.catalog.Collection;
 import io.grape.store.request.DamagedPoints;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
@@ -47,7 +47,7 @@ final class ReadDispatcher implements ReadExecutor {
         try {
             return handler.execute(request, group, meter);
         } catch (DamagedPointException damage) {
-            Collection collection = group.state().catalog().byId(request.collectionId());
+            Collection collection = group.state().stores().collections().byId(request.collectionId());
             if (collection == null) {
                 return Rejections.unknownCollection(request);
             }
@@ -60,7 +60,7 @@ final class ReadDispatcher implements ReadExecutor {
                 throw e;
             }
             // The collection was dropped, or its store was replaced, after the handler looked it up.
-            boolean exists = group.state().catalog().byId(request.collectionId()) != null;
+            boolean exists = group.state().stores().collections().byId(request.collectionId()) != null;
             return exists ? ErrorCode.BACK_PRESSURE : Rejections.unknownCollection(request);
         } finally {
             if (handler.isSearch()) {

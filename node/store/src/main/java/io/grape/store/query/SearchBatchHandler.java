@@ -6,11 +6,11 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyEncoder;
-import io.grape.store.group.HostedGroup;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.CollectionStore;
+import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.StoreView;
@@ -37,18 +37,17 @@ final class SearchBatchHandler implements ReadHandler {
     private int[] efs = {};
     private final SearchParametersReader options = new SearchParametersReader();
 
-    private final ShardOwnershipGuard ownership;
+    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
 
     SearchBatchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
-        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
         this.replies = replies;
     }
 
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
-        Collection collection = group.state().catalog().byId(request.collectionId());
+        Collection collection = group.data().catalog().byId(request.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
         }

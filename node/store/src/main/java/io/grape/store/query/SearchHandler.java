@@ -8,11 +8,11 @@ import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardCoverage;
-import io.grape.store.group.HostedGroup;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.CollectionStore;
+import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.StoreView;
@@ -33,13 +33,12 @@ final class SearchHandler implements ReadHandler {
     private final SearchDecoder search = new SearchDecoder();
     private final SearchParametersReader options = new SearchParametersReader();
     private final SearchReplyEncoder hits = new SearchReplyEncoder();
-    private final ShardOwnershipGuard ownership;
+    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
 
     SearchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
         this.replies = replies;
-        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
 
     @Override
@@ -47,7 +46,7 @@ final class SearchHandler implements ReadHandler {
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         request.decode(search);
         DirectBuffer message = request.buffer();
-        Collection collection = group.state().catalog().byId(search.collectionId());
+        Collection collection = group.data().catalog().byId(search.collectionId());
         int vectorLength = search.vectorLength();
         int vectorOffset = search.limit() + SearchDecoder.vectorHeaderLength();
         ErrorCode code = collection == null

@@ -6,27 +6,25 @@ import io.grape.shards.ShardCoverage;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.ownership.ReadableShards;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Captures the shards that a collection-wide read covers, and detects ownership changes during the read. Confined to
  * the query thread.
  */
 final class ShardOwnershipGuard {
-    private HostedGroup group;
+    private @Nullable OwnedShards owned;
     private long version;
     private ReadableShards readable = ReadableShards.NONE;
-
-    ShardOwnershipGuard(HostedGroup initialGroup) {
-        this.group = initialGroup;
-    }
 
     /** Captures the group's shard ownership. Call before reading any of its state. */
     @HotPath
     void begin(HostedGroup target) {
-        group = target;
-        version = version();
-        readable = currentShards();
+        owned = target.data().shards();
+        version = owned().ownershipVersion();
+        readable = owned().readableShards();
     }
 
     /**
@@ -38,16 +36,14 @@ final class ShardOwnershipGuard {
      */
     @HotPath
     ErrorCode end() {
-        boolean unchanged = version == version() && !OwnedShards.isChanging(version);
+        boolean unchanged = version == owned().ownershipVersion() && !OwnedShards.isChanging(version);
         return unchanged ? ErrorCode.OK : ErrorCode.MIGRATING;
     }
 
     /** Adds completed searches to the group's load counters. */
     @HotPath
     void recordSearches(int count) {
-        if (group.state().commands() instanceof OwnedShards owned) {
-            owned.counters().recordSearches(count);
-        }
+        owned().counters().recordSearches(count);
     }
 
     /** Returns the shards that the read covers. */
@@ -60,16 +56,11 @@ final class ShardOwnershipGuard {
     @HotPath
     @SuppressWarnings("ReferenceEquality") // every change creates a new instance
     DirectBuffer sealedShards() {
-        return readable == currentShards() ? readable.sealed() : ReadableShards.NONE.sealed();
+        return readable == owned().readableShards() ? readable.sealed() : ReadableShards.NONE.sealed();
     }
 
     @HotPath
-    private ReadableShards currentShards() {
-        return group.state().commands() instanceof OwnedShards owned ? owned.readableShards() : ReadableShards.NONE;
-    }
-
-    @HotPath
-    private long version() {
-        return group.state().commands() instanceof OwnedShards owned ? owned.ownershipVersion() : 0;
+    private OwnedShards owned() {
+        return Objects.requireNonNull(owned, "begin() has not been called");
     }
 }

@@ -65,10 +65,10 @@ final class StatusHandler implements ReadHandler {
                 .points(isScoped ? 0 : points(group))
                 .processId(isScoped ? 0 : processId)
                 .isParticipating(status.isParticipating() ? BooleanType.TRUE : BooleanType.FALSE)
-                .desiredReplicas(context.groups().metadata().state().commands().desiredReplicas(group.groupId()))
+                .desiredReplicas(context.cluster().desiredReplicas(group.groupId()))
                 .activeFeatureVersion(group.state().featureVersion())
                 .supportedFeatureVersion(identity.featureVersion())
-                .clusterUid(context.groups().metadata().state().commands().clusterUid())
+                .clusterUid(context.cluster().clusterUid())
                 .syncPolicy(identity.syncPolicy())
                 .dataDirectory(isScoped ? "" : identity.dataDirectory())
                 .version(identity.version())
@@ -84,7 +84,7 @@ final class StatusHandler implements ReadHandler {
             busySinceNs.remove(group.groupId());
             return true;
         }
-        sample.set(group.appliedIndex().getAsLong(), 0, group.state().catalog().points());
+        sample.set(group.appliedIndex().getAsLong(), 0, group.state().stores().points());
         long nowNs = System.nanoTime();
         return nowNs - busySinceNs.computeIfAbsent(group.groupId(), _ -> nowNs) >= MAX_SAMPLE_WAIT_NS;
     }
@@ -96,7 +96,7 @@ final class StatusHandler implements ReadHandler {
         }
         long points = 0;
         for (HostedGroup dataGroup : context.groups().dataGroups()) {
-            points += dataGroup.state().catalog().points();
+            points += dataGroup.state().stores().points();
         }
         return points;
     }

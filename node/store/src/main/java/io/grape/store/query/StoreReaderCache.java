@@ -1,9 +1,9 @@
 package io.grape.store.query;
 
 import io.grape.platform.HotPath;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
 import java.util.Collections;
 import java.util.Comparator;
@@ -93,7 +93,7 @@ final class StoreReaderCache<R> {
     @SuppressWarnings("ReferenceEquality") // detects a replaced store
     private boolean isCurrent(Entry<R> entry) {
         HostedGroup group = groups.get(entry.groupId());
-        Collection current = group == null ? null : group.state().catalog().byId(entry.collectionId());
+        Collection current = group == null ? null : group.data().catalog().byId(entry.collectionId());
         return current != null && current.store() == entry.store();
     }
 }

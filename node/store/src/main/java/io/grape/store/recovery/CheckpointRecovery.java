@@ -1,17 +1,16 @@
 package io.grape.store.recovery;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.StoreOpener;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.core.RaftLog;
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.state.PlaceholderStore;
+import io.grape.store.checkpoint.BlockChecksums;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.StoreOpener;
+import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.state.StateMachine;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.HashSet;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Restores a group's latest checkpoint during startup. Later entries are then replayed from the log.
  *
- * <p>Only the manifest's checksum is verified here. {@link CheckpointVerifier} checks the store blocks later, so that
+ * <p>Only the manifest's checksum is verified here. {@code CheckpointVerifier} checks the store blocks later, so that
  * startup does not have to read the vectors.
  */
 public final class CheckpointRecovery {
@@ -36,6 +35,7 @@ public final class CheckpointRecovery {
     private final CheckpointDirectory directory;
     private final StoreOpener opener;
 
+    /** Creates the recovery of one group, without reading its directory. */
     public CheckpointRecovery(CheckpointDirectory directory, StoreOpener opener) {
         this.directory = directory;
         this.opener = opener;
@@ -120,14 +120,14 @@ public final class CheckpointRecovery {
         manifest.stores().forEach(store -> referenced.add(store.directoryName()));
         directory.removeUnreferenced(referenced, index);
         directory.rewriteIfCorrupt(manifest);
-        machine.load(manifest.index(), manifest.state(), id -> stores.getOrDefault(id, PlaceholderStore.INSTANCE));
+        machine.load(manifest.index(), manifest.state(), stores);
         LOG.info(
                 "Checkpoint loaded: group={} index={} term={} collections={} points={}",
                 manifest.groupId(),
                 manifest.index(),
                 manifest.term(),
                 stores.size(),
-                machine.catalog().points());
+                machine.stores().points());
         return Checkpoint.of(manifest);
     }
 
@@ -182,6 +182,7 @@ public final class CheckpointRecovery {
                 cause);
     }
 
+    /** Returns the error code for a failure of a store. */
     public static ErrorCode codeOf(Reason reason) {
         return switch (reason) {
             case CORRUPT_FILE, SHAPE_MISMATCH -> ErrorCode.DATA_CORRUPT;

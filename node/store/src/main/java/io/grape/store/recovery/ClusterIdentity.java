@@ -1,10 +1,10 @@
 package io.grape.store.recovery;
 
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,20 +1,20 @@
 package io.grape.store.recovery;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.StateCapture;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.replica.GroupCheckpoints;
-import io.grape.store.checkpoint.CheckpointWriter;
-import io.grape.store.checkpoint.CheckpointVerifier;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointFiles;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.checkpoint.BlockChecksums;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.CheckpointVerifier;
+import io.grape.store.checkpoint.CheckpointWriter;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.checkpoint.StateCapture;
+import io.grape.store.checkpoint.StoreSection;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
@@ -49,7 +49,7 @@ public final class StoredCheckpoints {
     public record Summary(int groupId, long index, long term, int collections, long points, long bytes) {}
 
     /** Returns a group's latest checkpoint with a valid manifest. Does not modify checkpoints. */
-    public static Optional<Checkpoint> newest(GroupCheckpoints.Directories group) {
+    public static Optional<Checkpoint> newest(GroupDirectories group) {
         if (!Files.isDirectory(group.manifests())) {
             return Optional.empty();
         }
@@ -59,14 +59,14 @@ public final class StoredCheckpoints {
     }
 
     /** Returns the directories of a group within a data directory. */
-    public static GroupCheckpoints.Directories directories(Path dataDirectory, int groupId) {
-        return new GroupCheckpoints.Directories(
+    public static GroupDirectories directories(Path dataDirectory, int groupId) {
+        return new GroupDirectories(
                 dataDirectory.resolve("checkpoints").resolve(Integer.toString(groupId)),
                 dataDirectory.resolve("collections").resolve(Integer.toString(groupId)));
     }
 
     /** Returns a group's latest valid manifest, even if its stores are marked as corrupt. Creates no directory. */
-    public static Optional<CheckpointManifest> readManifest(GroupCheckpoints.Directories group) {
+    public static Optional<CheckpointManifest> readManifest(GroupDirectories group) {
         CheckpointFiles files = new PlatformCheckpointFiles();
         CheckpointManifest latest = null;
         try {
@@ -101,7 +101,7 @@ public final class StoredCheckpoints {
 
     /** Syncs the captured stores and writes the first checkpoint of a group. */
     public static Summary write(Path dataDirectory, StateCapture capture) {
-        GroupCheckpoints.Directories group = directories(dataDirectory, capture.groupId());
+        GroupDirectories group = directories(dataDirectory, capture.groupId());
         CheckpointFiles files = new PlatformCheckpointFiles();
         var directory =
                 new CheckpointDirectory(group.manifests(), group.collections(), files, CheckpointStep.Listener.NONE);
@@ -154,7 +154,7 @@ public final class StoredCheckpoints {
     }
 
     /** Returns whether the directories are placeholders for a group that has not been created. */
-    private static boolean isUnusedGroup(GroupCheckpoints.Directories paths) {
+    private static boolean isUnusedGroup(GroupDirectories paths) {
         return isEmpty(paths.manifests()) && isEmpty(paths.collections());
     }
 
@@ -184,7 +184,7 @@ public final class StoredCheckpoints {
     }
 
     private static CheckpointManifest latestManifest(Path dataDirectory, int groupId) {
-        GroupCheckpoints.Directories paths = directories(dataDirectory, groupId);
+        GroupDirectories paths = directories(dataDirectory, groupId);
         CheckpointManifest manifest = Files.isDirectory(paths.manifests())
                 ? new CheckpointDirectory(
                                 paths.manifests(),

@@ -1,16 +1,14 @@
 package io.grape.store.replica;
 
-import io.grape.store.snapshot.SnapshotSendLimiter;
-import io.grape.store.snapshot.SnapshotBlockCache;
 import io.grape.platform.CpuAffinity;
+import io.grape.store.checkpoint.OnDemandPool;
+import io.grape.store.snapshot.SnapshotBlockCache;
+import io.grape.store.snapshot.SnapshotSendLimiter;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Threads and buffers that a node's groups share for checkpoints and snapshots. Sharing bounds resource use when many
@@ -21,8 +19,6 @@ import java.util.concurrent.TimeUnit;
 public final class CheckpointResources implements AutoCloseable {
     /** Maximum number of concurrent checkpoint writes, and separately of verifications. */
     static final int CONCURRENCY = 4;
-
-    private static final long IDLE_TIMEOUT_S = 5;
 
     private final SnapshotSendLimiter sendLimiter;
     private final Map<Integer, SnapshotBlockCache> blockCaches = new ConcurrentHashMap<>();
@@ -38,20 +34,7 @@ public final class CheckpointResources implements AutoCloseable {
 
         // Keep these threads alive, because starting one would block the apply thread that submits the task.
         this.writers = Executors.newFixedThreadPool(CONCURRENCY, CpuAffinity.unboundThreads(name + "-checkpoints"));
-        this.verifiers = newOnDemandPool(CONCURRENCY, name + "-verifier");
-    }
-
-    /** Creates a pool whose threads start on demand and exit when idle. */
-    public static ExecutorService newOnDemandPool(int count, String name) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                count,
-                count,
-                IDLE_TIMEOUT_S,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                CpuAffinity.unboundThreads(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        this.verifiers = OnDemandPool.create(CONCURRENCY, name + "-verifier");
     }
 
     SnapshotSendLimiter sendLimiter() {

@@ -1,13 +1,14 @@
 package io.grape.store.replica;
 
-import io.grape.store.snapshot.SnapshotWorker;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointFiles;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.platform.HotPath;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.journal.JournalSet;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.snapshot.SnapshotWorker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -26,12 +27,12 @@ final class DiscardedReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(DiscardedReplicas.class);
 
     private final CheckpointFiles files = new PlatformCheckpointFiles();
-    private final GroupCheckpoints.Directories directories;
+    private final GroupDirectories directories;
     private final GroupLog log;
     private final Path root;
     private boolean hasCopies;
 
-    DiscardedReplicas(GroupCheckpoints.Directories directories, GroupLog log) {
+    DiscardedReplicas(GroupDirectories directories, GroupLog log) {
         this.directories = directories;
         this.log = log;
         this.root = directories.manifests().resolve("discarded");

@@ -1,25 +1,5 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.StoreOpener;
-import io.grape.store.snapshot.SnapshotWorker;
-import io.grape.store.snapshot.SnapshotReceiver;
-import io.grape.store.compaction.RetiredStores;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.MembershipTracker;
-import io.grape.store.snapshot.IndexExporter;
-import io.grape.store.snapshot.GroupSnapshots;
-import io.grape.store.compaction.CompactionWindow;
-import io.grape.store.compaction.CompactionScheduler;
-import io.grape.store.checkpoint.Checkpointer;
-import io.grape.store.checkpoint.CheckpointWriter;
-import io.grape.store.checkpoint.CheckpointVerifier;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.recovery.CheckpointRecovery;
-import io.grape.store.checkpoint.CheckpointPolicy;
-import io.grape.store.checkpoint.CheckpointFiles;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.checkpoint.Checkpoint;
 import com.lmax.disruptor.Sequence;
 import io.grape.codecs.FaultException;
 import io.grape.raft.core.RaftGroup;
@@ -28,8 +8,31 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.EntryApplier;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.CheckpointPolicy;
+import io.grape.store.checkpoint.CheckpointScheduler;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.CheckpointVerifier;
+import io.grape.store.checkpoint.CheckpointWriter;
+import io.grape.store.checkpoint.Checkpointer;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.checkpoint.MembershipTracker;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.checkpoint.StoreOpener;
+import io.grape.store.compaction.CompactionScheduler;
+import io.grape.store.compaction.CompactionWindow;
+import io.grape.store.compaction.RetiredStores;
+import io.grape.store.recovery.CheckpointRecovery;
+import io.grape.store.snapshot.ApplyBarrier;
+import io.grape.store.snapshot.GroupSnapshots;
+import io.grape.store.snapshot.IndexExporter;
+import io.grape.store.snapshot.SnapshotLoader;
+import io.grape.store.snapshot.SnapshotReceiver;
+import io.grape.store.snapshot.SnapshotWorker;
 import io.grape.store.state.StateMachine;
-import java.nio.file.Path;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -74,14 +77,6 @@ public final class GroupCheckpoints implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * The locations of a group's files.
-     *
-     * @param manifests directory of the checkpoint manifests
-     * @param collections parent of the store directories
-     */
-    public record Directories(Path manifests, Path collections) {}
-
-    /**
      * Dependencies and settings of a group's checkpoints.
      *
      * @param machine empty state machine, which {@link #open} restores
@@ -93,7 +88,7 @@ public final class GroupCheckpoints implements AutoCloseable {
      * @param name prefix for thread names
      */
     public record Setup(
-            Directories directories,
+            GroupDirectories directories,
             StateMachine machine,
             StoreOpener opener,
             Journal journal,
@@ -115,14 +110,14 @@ public final class GroupCheckpoints implements AutoCloseable {
         this.setup = setup;
         this.directory = directory;
         discarded = new DiscardedReplicas(setup.directories(), setup.log());
-        directory.damage().bind(setup.machine()::catalog, !setup.hasPeers());
-        setup.machine().setDamagePolicy(directory.damage());
+        directory.damage().bind(setup.machine().stores()::collections, !setup.hasPeers());
+        setup.machine().stores().setDamagePolicy(directory.damage());
         CheckpointRecovery recovery = new CheckpointRecovery(directory, setup.opener());
         recovered = recovery.recover(
                 setup.machine(), setup.log(), setup.hasPeers() ? index -> startRepair(setup, discarded, index) : null);
         verifier = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
         retiredStores = new RetiredStores(setup.shared().writers());
-        setup.machine().setDisposal(retiredStores);
+        setup.machine().stores().setDisposal(retiredStores);
         CompactionWindow window = CompactionWindow.of(
                 setup.journal().config().nodeId(), setup.log().groupId());
         compactions = new CompactionScheduler(
@@ -141,14 +136,14 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.clock(),
                 setup.shared().writers(),
                 setup.name());
-        checkpointer.setDiskFullListener(setup.machine().compactionRequests()::failAll);
+        checkpointer.setDiskFullListener(setup.machine().stores().compactionRequests()::failAll);
         if (recovered != null) {
             long ageMs = System.currentTimeMillis() - directory.writtenAtMs(recovered.index());
             checkpointer.counters().setDurableAt(setup.clock().nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs));
         }
         worker = new SnapshotWorker(setup.name() + "-blocks", this::onFailure);
-        setup.machine().quarantine().setListener(this::onQuarantined);
         receiver = new SnapshotReceiver(directory, recovery, checkpointer, worker, setup.stepListener(), setup.clock());
+        setup.machine().quarantine().setListener(this::onQuarantined);
         IndexExporter exporter = new IndexExporter(setup.machine(), directory);
         exporter.deleteCopies();
         snapshots = new GroupSnapshots(
@@ -200,7 +195,7 @@ public final class GroupCheckpoints implements AutoCloseable {
             worker.execute(() -> directory.markCorrupt(corruption));
         } catch (RejectedExecutionException stopping) {
             // The directory of a deleted replica may already belong to its successor.
-            if (!checkpointer.barrier().isStopRequested()) {
+            if (!receiver.barrier().isStopRequested()) {
                 directory.markCorrupt(corruption);
             }
         }
@@ -235,7 +230,7 @@ public final class GroupCheckpoints implements AutoCloseable {
 
     /** Returns whether the apply agent has been started. Thread-safe. */
     public boolean isStarted() {
-        return checkpointer.barrier().isStarted();
+        return receiver.barrier().isStarted();
     }
 
     /**
@@ -244,8 +239,8 @@ public final class GroupCheckpoints implements AutoCloseable {
      */
     public boolean tryStop() {
         snapshots.closeStream();
-        checkpointer.barrier().requestStop();
-        return checkpointer.barrier().isStopped();
+        receiver.barrier().requestStop();
+        return receiver.barrier().isStopped();
     }
 
     /**
@@ -312,21 +307,21 @@ public final class GroupCheckpoints implements AutoCloseable {
 
     /** Returns an agent that runs the apply agent and captures checkpoints between its duty cycles. */
     public Agent wrapApplyAgent(Agent applyAgent, Sequence appliedIndex) {
-        return new CheckpointAgent(
-                applyAgent,
-                setup.machine(),
+        StateMachine machine = setup.machine();
+        ApplyBarrier barrier = receiver.barrier();
+        var scheduler = new CheckpointScheduler(
+                machine,
                 members,
                 setup.log(),
-                appliedIndex,
                 checkpointer,
-                compactions,
-                retiredStores,
                 setup.policy(),
                 setup.journal()::writtenPosition,
-                setup.clock(),
-                setup.stepListener(),
-                verifier,
-                directory.damage());
+                setup.clock());
+        var loader = new SnapshotLoader(barrier, machine, members, appliedIndex, setup.stepListener());
+        var maintenance = new StoreMaintenance(scheduler, compactions, retiredStores, directory.damage());
+        var replica = new ReplicaAgent(applyAgent, machine, appliedIndex, barrier, loader, maintenance);
+        return new QuarantineGuard(
+                replica, setup.log().groupId(), machine.quarantine(), appliedIndex, barrier, verifier);
     }
 
     /** Creates the agent that compacts the log after checkpoints. It must run on the pipeline thread. */

@@ -1,11 +1,11 @@
 package io.grape.store.replica;
 
-import io.grape.store.snapshot.SnapshotWorker;
-import io.grape.store.snapshot.GroupSnapshots;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
+import io.grape.store.snapshot.GroupSnapshots;
+import io.grape.store.snapshot.SnapshotWorker;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 

@@ -1,10 +1,10 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.GroupLog;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import org.jspecify.annotations.Nullable;
 
 /**

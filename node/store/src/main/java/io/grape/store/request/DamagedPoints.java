@@ -1,10 +1,10 @@
 package io.grape.store.request;
 
-import io.grape.store.state.StateMachine;
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.store.catalog.Collection;
+import io.grape.store.storage.Quarantine;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -41,12 +41,12 @@ public final class DamagedPoints {
     }
 
     /** Names the live points of a replica's collection that are known to be damaged, if there are any. */
-    public static Optional<String> describe(StateMachine state, Collection collection) {
+    public static Optional<String> describe(Quarantine quarantine, Collection collection) {
         try {
             List<DamagedPointException> points = collection.store().damagedPoints(MAX_LISTED_POINTS + 1);
             return points.isEmpty() ? Optional.empty() : Optional.of(describe(collection, points));
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !state.quarantine().enterIfCorrupt(ex)) {
+            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(ex)) {
                 throw ex;
             }
             return Optional.empty();

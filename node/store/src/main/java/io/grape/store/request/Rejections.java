@@ -1,11 +1,12 @@
 package io.grape.store.request;
 
-import io.grape.store.catalog.Collection;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
 import io.grape.vectors.model.VectorValidator;
 import java.nio.ByteOrder;
 
@@ -18,11 +19,7 @@ public final class Rejections {
 
     /** Rejects a request for a collection that does not exist. */
     public static ErrorCode unknownCollection(RequestView request) {
-        return request.reject(ErrorCode.UNKNOWN_COLLECTION, unknownCollectionMessage(request.collectionId()));
-    }
-
-    public static String unknownCollectionMessage(int id) {
-        return "no collection has id " + id + "; it may have been dropped, so look it up by name again or create it";
+        return request.reject(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
     }
 
     /** Rejects vectors whose dimension differs from the collection's. */
@@ -78,6 +75,7 @@ public final class Rejections {
                 field + " is " + value + ", but must be at least " + min + "; correct the client's encoder");
     }
 
+    /** Rejects a write from a client that has too many unacknowledged writes. */
     public static ErrorCode sequenceOutOfWindow(RequestView request) {
         return request.reject(
                 ErrorCode.SEQUENCE_OUT_OF_WINDOW,

@@ -8,12 +8,12 @@ package io.grape.store.request;
  * @param replaced upserted points that existed
  */
 public record UpdateCounts(int changed, int inserted, int replaced) {
-    /** Restores the counts from a {@link DeduplicationWindow}. */
+    /** Restores the counts from a {@code DeduplicationWindow}. */
     public static UpdateCounts of(int changed, long detail) {
         return new UpdateCounts(changed, (int) (detail >>> Integer.SIZE), (int) detail);
     }
 
-    /** Returns the inserted and replaced counts as one value for a {@link DeduplicationWindow}. */
+    /** Returns the inserted and replaced counts as one value for a {@code DeduplicationWindow}. */
     public long detail() {
         return ((long) inserted << Integer.SIZE) | replaced;
     }

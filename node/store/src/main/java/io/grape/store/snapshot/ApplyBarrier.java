@@ -55,7 +55,8 @@ public final class ApplyBarrier {
     }
 
     /** Removes and returns the pending state, or null if there is none. Called by the apply thread when it resumes. */
-    public @Nullable PreparedState takePendingState() {
+    @Nullable
+    PreparedState takePendingState() {
         PreparedState state = pendingState;
         if (state != null) {
             pendingState = null;
@@ -63,10 +64,12 @@ public final class ApplyBarrier {
         return state;
     }
 
+    /** Records that the apply thread has started the replica's agent. */
     public void markStarted() {
         started = true;
     }
 
+    /** Returns whether {@link #markStarted} has been called. */
     public boolean isStarted() {
         return started;
     }
@@ -76,14 +79,17 @@ public final class ApplyBarrier {
         stopRequested = true;
     }
 
+    /** Returns whether {@link #requestStop} has been called. */
     public boolean isStopRequested() {
         return stopRequested;
     }
 
+    /** Records that the apply thread has discarded the stores. */
     public void acknowledgeStop() {
         stopped = true;
     }
 
+    /** Returns whether {@link #acknowledgeStop} has been called. */
     public boolean isStopped() {
         return stopped;
     }

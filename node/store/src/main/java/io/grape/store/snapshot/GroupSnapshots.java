@@ -1,16 +1,16 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.Checkpointer;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.CheckpointPolicy;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.Checkpoint;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLog;
 import io.grape.raft.core.SnapshotStore;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointPolicy;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.Checkpointer;
 import io.grape.store.storage.Quarantine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +59,7 @@ public final class GroupSnapshots implements SnapshotStore {
     private long lastCompactedCheckpoint;
     private long lastRestatedCheckpoint;
 
+    /** Creates the snapshot store of one replica. */
     public GroupSnapshots(
             Checkpointer checkpointer,
             SnapshotReceiver receiver,
@@ -97,7 +98,7 @@ public final class GroupSnapshots implements SnapshotStore {
     @SuppressWarnings("ReferenceEquality") // detects a newer checkpoint
     public int poll(RaftGroup group, Journal journal, GroupLog log, boolean hasCapacity, long nowNs) {
         receiver.poll(nowNs);
-        if (checkpointer.barrier().isLogReleased()) {
+        if (receiver.barrier().isLogReleased()) {
             // Entries that wait to be applied cannot be copied forward, so they would retain every later segment.
             log.appliedThrough(Long.MAX_VALUE);
         }
@@ -266,6 +267,7 @@ public final class GroupSnapshots implements SnapshotStore {
         expose(receiver.install(index, term));
     }
 
+    /** Releases the snapshot being sent, if any. */
     public void closeStream() {
         resetStream(null);
         if (export != null) {

@@ -1,11 +1,11 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.checkpoint.BlockChecksums;
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.StoreSection;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.ImageReader;
 import io.grape.vectors.segment.StoreImage;

@@ -1,8 +1,8 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.CheckpointFiles;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.codecs.FaultException;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,12 +1,11 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.store.checkpoint.BlockChecksums;
-import io.grape.store.catalog.Collection;
-import io.grape.store.storage.MappedStore;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.state.StateMachine;
+import io.grape.store.storage.MappedStore;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -30,6 +29,7 @@ public final class IndexExporter {
     private final StateMachine machine;
     private final CheckpointDirectory directory;
 
+    /** Creates an exporter that keeps its copies in the group's directory. */
     public IndexExporter(StateMachine machine, CheckpointDirectory directory) {
         this.machine = machine;
         this.directory = directory;
@@ -42,11 +42,9 @@ public final class IndexExporter {
 
     /** Returns null if the store has no index, or has been dropped or compacted since the checkpoint. */
     private @Nullable MappedStore indexedStore(StoreSection section) {
-        Collection collection = machine.catalog().byId(section.collectionId());
-        return collection != null
-                        && collection.store() instanceof MappedStore store
+        MappedStore store = section.findStore(machine.stores().collections());
+        return store != null
                         && (store.points().hasGraphs() || store.payloadIndex().exists())
-                        && store.directoryName().equals(section.directoryName())
                 ? store
                 : null;
     }

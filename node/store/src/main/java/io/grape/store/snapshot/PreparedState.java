@@ -10,8 +10,8 @@ import java.util.Map;
  * @param manifest the manifest, with local directory names
  * @param stores the open stores, by collection id
  */
-public record PreparedState(CheckpointManifest manifest, Map<Integer, CollectionStore> stores) {
-    public void close() {
+record PreparedState(CheckpointManifest manifest, Map<Integer, CollectionStore> stores) {
+    void close() {
         stores.values().forEach(CollectionStore::discard);
     }
 }

@@ -1,7 +1,7 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.StoreSection;
 import io.grape.vectors.segment.StoreImage;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,14 +1,14 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.Checkpointer;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.recovery.CheckpointRecovery;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.Checkpoint;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.core.SnapshotStore;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.Checkpointer;
+import io.grape.store.recovery.CheckpointRecovery;
 import io.grape.store.storage.CollectionStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -67,6 +67,7 @@ public final class SnapshotReceiver {
     private final CheckpointDirectory directory;
     private final CheckpointRecovery recovery;
     private final Checkpointer checkpointer;
+    private final ApplyBarrier barrier = new ApplyBarrier();
     private final SnapshotWorker worker;
     private final CheckpointStep.Listener stepListener;
     private final NanoClock clock;
@@ -85,6 +86,7 @@ public final class SnapshotReceiver {
     private long lastKeepAliveNs;
     private long retryAtNs;
 
+    /** Creates the receiver of one replica. */
     public SnapshotReceiver(
             CheckpointDirectory directory,
             CheckpointRecovery recovery,
@@ -245,7 +247,6 @@ public final class SnapshotReceiver {
             directory.stage(snapshot.manifest());
             stepListener.reached(CheckpointStep.INCOMING_SYNCED);
             Map<Integer, CollectionStore> stores = recovery.openStores(snapshot.manifest());
-            ApplyBarrier barrier = checkpointer.barrier();
             barrier.requestPause();
             for (int i = 0; i < MAX_PAUSE_POLLS && !barrier.isPaused() && !checkpointer.isClosing(); i++) {
                 LockSupport.parkNanos(1_000_000);
@@ -341,7 +342,7 @@ public final class SnapshotReceiver {
         checkpointer.onSnapshotInstalled(checkpoint);
         stepListener.reached(CheckpointStep.INSTALLED);
         prepared = null;
-        checkpointer.barrier().resume(state);
+        barrier.resume(state);
         LOG.info("Snapshot installed: index={} term={}", index, term);
         reset();
         return checkpoint;
@@ -373,7 +374,7 @@ public final class SnapshotReceiver {
         PreparedState state = prepared;
         if (state != null) {
             prepared = null;
-            checkpointer.barrier().resume();
+            barrier.resume();
             state.close();
         }
         reset();
@@ -399,5 +400,10 @@ public final class SnapshotReceiver {
             throw new IllegalStateException("no incoming snapshot in phase " + phase);
         }
         return snapshot;
+    }
+
+    /** Returns the barrier through which received snapshots reach the apply thread. Thread-safe. */
+    public ApplyBarrier barrier() {
+        return barrier;
     }
 }

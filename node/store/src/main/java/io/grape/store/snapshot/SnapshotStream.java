@@ -1,12 +1,12 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.checkpoint.BlockChecksums;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.StoreSection;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.ImageReader;

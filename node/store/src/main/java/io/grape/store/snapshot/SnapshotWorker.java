@@ -1,6 +1,6 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.replica.CheckpointResources;
+import io.grape.store.checkpoint.OnDemandPool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +23,7 @@ public final class SnapshotWorker implements AutoCloseable {
     /** @param onFailure receives task failures and stops the node */
     public SnapshotWorker(String threadName, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
-        this.executor = CheckpointResources.newOnDemandPool(1, threadName);
+        this.executor = OnDemandPool.create(1, threadName);
     }
 
     /** Runs a task after all previously submitted tasks. */

@@ -1,10 +1,5 @@
 package io.grape.store.state;
 
-import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.catalog.Collection;
-import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.catalog.CatalogEditor;
-import io.grape.store.catalog.CatalogCost;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
@@ -23,13 +18,25 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorSpec;
+import io.grape.store.catalog.CatalogCost;
+import io.grape.store.catalog.CatalogEditor;
+import io.grape.store.catalog.CatalogEntry;
+import io.grape.store.catalog.CollectionDescriptor;
+import io.grape.store.deduplication.WriteDeduplicator;
 import java.util.List;
 
 /**
  * Handles the requests that change the catalog. Whether a change fits the catalog is checked only when the entry is
  * applied, so that a retry of a successful request receives its recorded outcome.
  */
-final class CatalogHandler implements WriteHandler {
+final class CatalogHandler implements WriteHandler<StateMachine> {
+    static final List<Operation> OPERATIONS = List.of(
+            Operation.CREATE_COLLECTION,
+            Operation.DROP_COLLECTION,
+            Operation.RENAME_COLLECTION,
+            Operation.ALTER_COLLECTION,
+            Operation.UPDATE_ALIASES);
+
     /** A decoded request. */
     private interface Edit {
         void applyTo(CatalogEditor editor);
@@ -47,7 +54,7 @@ final class CatalogHandler implements WriteHandler {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
             Edit edit = decode(request, limits.node().maxDimension());
-            Collection target = state.catalog().byId(request.collectionId());
+            CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
                         alter.changes().size(), (long) target.encodedDefinition().length + request.length());

@@ -8,6 +8,9 @@ package io.grape.store.state;
  */
 @FunctionalInterface
 public interface EntryTask {
+    /** A task that has no work left. */
+    EntryTask DONE = () -> true;
+
     /** Does about a millisecond of work at most, and returns whether the entry is finished. */
     boolean runSlice();
 

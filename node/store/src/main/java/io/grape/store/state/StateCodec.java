@@ -1,11 +1,11 @@
 package io.grape.store.state;
 
-import io.grape.store.deduplication.DeduplicationTable;
-import io.grape.store.catalog.Collection;
-import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.catalog.Catalog;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.CatalogEntry;
+import io.grape.store.catalog.CollectionDescriptor;
+import io.grape.store.deduplication.DeduplicationTable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.agrona.ExpandableArrayBuffer;
  *     20     4  collections       number of collections
  *      +     *  collection        int length, JSON definition (see CatalogCodec)
  *      +     4  commandBytes      length of the next field
- *      +     *  commands          group-specific state, see GroupCommands
+ *      +     *  commands          group-specific state, see ClusterState and OwnedShardsCodec
  *      +     *  clients           see DeduplicationTable
  *      +     8  updatedBytes      see StorageAllowance
  *      +     8  limits            int maxClients, int maxCollections
@@ -59,7 +59,7 @@ public final class StateCodec {
                 catalogRevision(state), nextCollectionId(state), decodeCollections(ByteBuffer.wrap(state)));
     }
 
-    /** Reads the group-specific state written by {@link GroupCommands#save}. */
+    /** Reads the group-specific state written by {@link StateMachine#saveGroupState}. */
     public static byte[] commands(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state);
         decodeCollections(in);
@@ -85,20 +85,20 @@ public final class StateCodec {
 
     static byte[] encode(
             int featureVersion,
-            Catalog catalog,
+            Catalog<?> catalog,
             byte[] commands,
             DeduplicationTable clients,
             long updatedBytes,
             StateLimits limits) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096 + commands.length);
-        List<Collection> collections = catalog.all();
+        List<? extends CollectionDescriptor> collections = catalog.all();
         int position = putInt(out, 0, catalog.nextCollectionId());
         position = putInt(out, position, VERSION);
         out.putLong(position, catalog.revision(), ByteOrder.LITTLE_ENDIAN);
         position += Long.BYTES;
         position = putInt(out, position, featureVersion);
         position = putInt(out, position, collections.size());
-        for (Collection collection : collections) {
+        for (CollectionDescriptor collection : collections) {
             byte[] definition = collection.encodedDefinition();
             position = putInt(out, position, definition.length);
             out.putBytes(position, definition);

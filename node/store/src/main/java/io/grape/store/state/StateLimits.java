@@ -1,10 +1,10 @@
 package io.grape.store.state;
 
-import io.grape.store.deduplication.DeduplicationWindow;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SetLimitsDecoder;
 import io.grape.codecs.sbe.SetLimitsEncoder;
+import io.grape.store.deduplication.DeduplicationWindow;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

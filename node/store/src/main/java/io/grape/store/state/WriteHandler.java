@@ -1,24 +1,26 @@
 package io.grape.store.state;
 
-import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.deduplication.WriteDeduplicator;
 
 /**
  * Implements one {@linkplain Operation.Kind#WRITE write operation}. Handlers are registered in {@link WriteHandlers}.
  *
  * <p>Validation and apply run on different threads and on different instances. A handler may keep flyweights in
  * fields, but cannot pass state from one step to the other.
+ *
+ * @param <S> the state machine of the groups that accept the operation
  */
-public interface WriteHandler {
+public interface WriteHandler<S extends StateMachine> {
     /**
      * Checks a request on the leader's ingress thread before it is appended to the log.
      *
      * @param state the group's state, which may change concurrently; must not be modified
      * @return {@code OK}, or the error to send to the client
      */
-    ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits);
+    ErrorCode validate(RequestView request, S state, WriteLimits limits);
 
     /**
      * Applies a committed request on each replica's apply thread. Duplicates have already been filtered out.
@@ -29,7 +31,7 @@ public interface WriteHandler {
      * @param index the log index of the request
      * @param outcome records the result and replies; call exactly one of its {@code finish} methods
      */
-    void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome);
+    void apply(RequestView request, long index, S state, WriteDeduplicator outcome);
 
     /** Returns whether {@link #apply} may leave the work and the outcome to {@link StateMachine#continueWith}. */
     default boolean isSliced() {

@@ -1,8 +1,8 @@
 package io.grape.store.storage;
 
-import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.index.StoreIndex;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.ShardRowIndex;
@@ -92,6 +92,11 @@ public interface CollectionStore extends AutoCloseable {
      * @param shardCount number of shards
      */
     default void updateShardIndex(int maxRows, int shardCount, ShardRowIndex.Partitioner shardOf) {}
+
+    /** Returns the number of rows that await insertion into a graph, which searches scan linearly. */
+    default long unindexedRows() {
+        return 0;
+    }
 
     /** Returns the number of live points. */
     long size();

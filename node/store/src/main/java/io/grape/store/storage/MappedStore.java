@@ -1,10 +1,10 @@
 package io.grape.store.storage;
 
-import io.grape.store.capacity.NodeBudget;
-import io.grape.store.capacity.IndexingBackpressure;
-import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.IndexingBackpressure;
+import io.grape.store.capacity.NodeBudget;
 import io.grape.store.index.StoreIndex;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
@@ -66,7 +66,12 @@ public final class MappedStore implements CollectionStore {
         this(VectorCollection.of(points, IndexConfig.disabled()));
     }
 
-    /** Returns the number of rows not yet in the graph, which searches scan linearly. Thread-safe. */
+    /** Gives access to the files of a node's store. The simulator's stores in memory have none. */
+    public static MappedStore of(CollectionStore store) {
+        return (MappedStore) store;
+    }
+
+    @Override
     public long unindexedRows() {
         return collection.unindexedRows();
     }

@@ -30,6 +30,7 @@ public final class StagingStores {
     private final Supplier<StoreDisposal> disposal;
     private int lastId;
 
+    /** Creates an empty set. */
     public StagingStores(StoreFactory factory, Supplier<StoreDisposal> disposal) {
         this.factory = factory;
         this.disposal = disposal;
@@ -40,7 +41,7 @@ public final class StagingStores {
         return storeId < 0;
     }
 
-    /** Reads the id of the most recently created store from the output of {@link StateMachine#save}. */
+    /** Reads the id of the most recently created store from the output of {@code StateMachine.save}. */
     public static int lastId(byte[] state) {
         return intFromEnd(state, 1);
     }
@@ -70,6 +71,7 @@ public final class StagingStores {
         disposal.get().discard(store);
     }
 
+    /** Returns a copy of a saved state with the trailer added. */
     public byte[] appendTo(byte[] state) {
         ByteBuffer out = ByteBuffer.allocate(state.length + (stores.size() + 2) * Integer.BYTES);
         out.order(ByteOrder.LITTLE_ENDIAN).put(state);
@@ -77,6 +79,7 @@ public final class StagingStores {
         return out.putInt(stores.size()).putInt(lastId).array();
     }
 
+    /** Replaces the stores with those in the trailer of a saved state. */
     public void load(byte[] state, IntFunction<CollectionStore> storesById) {
         List.copyOf(stores.keySet()).forEach(this::discard);
         lastId = lastId(state);

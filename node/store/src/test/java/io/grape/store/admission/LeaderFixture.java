@@ -1,7 +1,5 @@
 package io.grape.store.admission;
 
-import io.grape.store.testing.StateMachineFixture;
-import io.grape.store.storage.CollectionStore;
 import static io.grape.model.update.Selector.where;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,6 +20,8 @@ import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Update;
 import io.grape.store.request.Requests;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.testing.StateMachineFixture;
 import io.grape.vectors.model.Row;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.grape.store.admission;
 
-import io.grape.store.catalog.CatalogCost;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -23,6 +22,7 @@ import io.grape.model.json.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.store.catalog.CatalogCost;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package io.grape.store.apply;
 
-import io.grape.store.state.StateCodec;
-import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.catalog.CatalogEditor;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.catalog.CatalogEditor;
+import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.filter.CompiledFilter;
 import io.grape.store.filter.FieldValues;
+import io.grape.store.state.StateCodec;
 import io.grape.store.testing.GoldenFiles;
 import io.grape.store.text.Bm25Embedder;
 import io.grape.store.update.CompiledBatch;
@@ -46,7 +46,6 @@ class ApplyRulesTest {
             UpsertHandler.class,
             ImportHandler.class,
             RowValidator.class,
-            
             CatalogEditor.class,
             CatalogEntry.class,
             StateCodec.class,
@@ -66,7 +65,8 @@ class ApplyRulesTest {
     }
 
     ApplyRulesTest() {
-        Stream.concat(APPLY.stream().map(Class::getName), Stream.of("io.grape.store.state.CatalogHandler")).flatMap(name -> parse(name.replace('.', '/')).methods().stream())
+        Stream.concat(APPLY.stream().map(Class::getName), Stream.of("io.grape.store.state.CatalogHandler"))
+                .flatMap(name -> parse(name.replace('.', '/')).methods().stream())
                 .filter(method -> !method.methodName().equalsString("validate"))
                 .flatMap(method -> calls(code(method)))
                 .forEach(this::visit);

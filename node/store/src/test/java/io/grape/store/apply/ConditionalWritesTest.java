@@ -1,6 +1,5 @@
 package io.grape.store.apply;
 
-import io.grape.store.testing.StateMachineFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.DeleteEncoder;
@@ -8,6 +7,7 @@ import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
 import io.grape.store.request.UpsertView;
+import io.grape.store.testing.StateMachineFixture;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -65,7 +65,7 @@ class ConditionalWritesTest {
     void deleteRequiresMatchingVersion() {
         upsert(2, UpsertView.ANY_VERSION, 10, A);
         assertThat(delete(3, 1, 10)).isEqualTo("3: point 0 has 2");
-        assertThat(state.machine.catalog().points()).isOne();
+        assertThat(state.machine.stores().points()).isOne();
         assertThat(delete(4, 2, 10)).isEqualTo("4: 1 at 4");
         assertThat(delete(5, 2, 10)).isEqualTo("5: point 0 has -1");
         assertThat(delete(6, UpsertView.ABSENT_VERSION, 10)).isEqualTo("6: 0 at 6");
@@ -75,10 +75,10 @@ class ConditionalWritesTest {
     void oneFailedConditionRejectsWholeBatch() {
         upsert(2, UpsertView.ANY_VERSION, 11, A);
         assertThat(upsert(3, UpsertView.ABSENT_VERSION, 10, A, B, B)).isEqualTo("3: point 1 has 2");
-        assertThat(state.machine.catalog().points()).isOne();
+        assertThat(state.machine.stores().points()).isOne();
         upsert(4, UpsertView.ANY_VERSION, 12, A);
         assertThat(delete(5, 2, 11, 12)).isEqualTo("5: point 1 has 4");
-        assertThat(state.machine.catalog().points()).isEqualTo(2);
+        assertThat(state.machine.stores().points()).isEqualTo(2);
     }
 
     @Test
@@ -95,7 +95,7 @@ class ConditionalWritesTest {
         assertThat(upsert(5, UpsertView.ABSENT_VERSION, 20, B)).isEqualTo("5: point 0 has 4");
         delete(6, UpsertView.ANY_VERSION, 20);
         assertThat(upsert(5, UpsertView.ABSENT_VERSION, 20, B)).isEqualTo("5: point 0 has 4");
-        assertThat(state.machine.catalog().points()).isOne();
+        assertThat(state.machine.stores().points()).isOne();
     }
 
     @Test

@@ -1,16 +1,5 @@
 package io.grape.store.apply;
 
-import io.grape.store.admission.WriteValidator;
-import io.grape.store.request.UpdateCounts;
-import io.grape.store.storage.StoreFactory;
-import io.grape.store.state.StateSample;
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Replies;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.storage.MappedStore;
-import io.grape.store.capacity.DiskSpaceMonitor;
-import io.grape.store.storage.CollectionStore;
-import io.grape.store.catalog.Collection;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -34,9 +23,20 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.admission.WriteValidator;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
+import io.grape.store.request.UpdateCounts;
+import io.grape.store.state.StateLimits;
+import io.grape.store.state.StateSample;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.storage.StoreFactory;
+import io.grape.store.testing.EmptyStore;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -76,7 +76,7 @@ class UpdateHandlerTest {
     private final BitSet shards = new BitSet();
     private final WriteValidator validator =
             new WriteValidator(NodeLimits.defaults(), 1 << 20, DiskSpaceMonitor.UNLIMITED);
-    private StateMachine machine;
+    private DataStateMachine machine;
     private CollectionStore store;
     private StoreView view;
     private long index;
@@ -108,8 +108,11 @@ class UpdateHandlerTest {
     void open() {
         StoreFactory stores = (id, columns) ->
                 new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, 2L << 30)));
-        machine = new StateMachine(
-                stores, new Recorder(), 10, 10, new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(1))));
+        machine = new DataStateMachine(
+                stores,
+                new Recorder(),
+                new StateLimits(10, 10),
+                new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(1))));
         Requests create = new Requests().create(1, 1, "c", SCHEMA);
         machine.apply(++index, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         store = machine.catalog().byId(1).store();
@@ -305,14 +308,15 @@ class UpdateHandlerTest {
         RequestView entry =
                 propose(body(Update.upsert(point(1, 0), point(2, 0), point(3, 0)), Update.increment(ALL, "n", 1)));
         assertThat(apply(entry, () -> {})).isEqualTo("7 changed, 1 inserted, 2 replaced");
-        long updatedBytes = machine.updatedBytes();
+        long updatedBytes = machine.stores().updatedBytes().get();
         byte[] state = machine.save();
-        machine = new StateMachine(PlaceholderStore::create, new Recorder(), 10, 10, machine.commands());
+        machine = new DataStateMachine(
+                (_, _) -> new EmptyStore(), new Recorder(), new StateLimits(10, 10), machine.shards());
         machine.load(index, state, id -> store);
 
         assertThat(apply(entry, () -> {})).isEqualTo("7 changed, 1 inserted, 2 replaced");
         assertThat(payload(0)).isEqualTo("{n:1}");
-        assertThat(machine.updatedBytes()).isEqualTo(updatedBytes);
+        assertThat(machine.stores().updatedBytes().get()).isEqualTo(updatedBytes);
     }
 
     @Test
@@ -320,7 +324,7 @@ class UpdateHandlerTest {
         load(100);
         shards.clear(0);
         long[] others = LongStream.range(0, 100)
-                .filter(id -> machine.commands().shardOf(1, 0, id) == 0)
+                .filter(id -> machine.shards().shardOf(1, 0, id) == 0)
                 .toArray();
 
         update(Update.delete(ALL));

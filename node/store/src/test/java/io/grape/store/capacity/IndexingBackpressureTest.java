@@ -1,8 +1,5 @@
 package io.grape.store.capacity;
 
-import io.grape.store.admission.WriteValidator;
-import io.grape.store.state.StateMachine;
-import io.grape.store.storage.MappedStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.RequestView;
@@ -11,9 +8,13 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.store.admission.WriteValidator;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.request.Requests;
+import io.grape.store.storage.MappedStore;
 import io.grape.store.testing.IgnoredReplies;
+import io.grape.store.testing.TestMachines;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
@@ -264,7 +265,8 @@ class IndexingBackpressureTest {
     @Test
     void bulkUpsertsIgnoreFullBacklog(@TempDir Path directory) {
         VectorCollection points = openWithFullBacklog(directory);
-        try (StateMachine machine = new StateMachine((_, _) -> new MappedStore(points), new IgnoredReplies(), 4, 4)) {
+        try (DataStateMachine machine =
+                TestMachines.data((_, _) -> new MappedStore(points), new IgnoredReplies(), 4, 4)) {
             Requests create = new Requests().create(1, 1, "points", 16, io.grape.model.schema.Metric.EUCLIDEAN);
             machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
             Requests upsert = new Requests().upsert(1, 2, 1, 1, 0, false, new float[16]);

@@ -1,14 +1,14 @@
 package io.grape.store.catalog;
 
-import io.grape.store.testing.StateMachineFixture;
-import io.grape.store.state.StateMachine;
-import io.grape.store.state.PlaceholderStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.request.Requests;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.StateMachineFixture;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -19,7 +19,7 @@ class CatalogEntryTest {
     @TempDir
     private Path directory;
 
-    private static List<CollectionDefinition> definitions(StateMachine machine) {
+    private static List<CollectionDefinition> definitions(DataStateMachine machine) {
         return machine.catalog().all().stream().map(Collection::definition).toList();
     }
 
@@ -43,7 +43,7 @@ class CatalogEntryTest {
             }
             assertThat(definitions(data.machine)).isEqualTo(definitions(metadata.machine));
 
-            data.machine.load(index, data.machine.save(), _ -> PlaceholderStore.INSTANCE);
+            data.machine.load(index, data.machine.save(), _ -> new EmptyStore());
             assertThat(data.machine.catalog().changesSince(0))
                     .isEqualTo(metadata.machine.catalog().changesSince(0));
         }

@@ -1,13 +1,13 @@
 package io.grape.store.checkpoint;
 
-import io.grape.store.replica.SimulatedCrashException;
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.replica.CheckpointCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
+import io.grape.store.replica.SimulatedCrashException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.grape.store.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -64,7 +64,8 @@ class LeftoverStoreTest {
         Files.createDirectories(home.resolve("collections").resolve(NAME));
         directory.set(new CheckpointDirectory(
                 home.resolve("checkpoints"), home.resolve("collections"), files(), CheckpointStep.Listener.NONE));
-        byte[] state = new StateMachine(PlaceholderStore::create, new NoOpReplies(), 10, 10).save();
+        byte[] state = TestMachines.data((_, _) -> new EmptyStore(), new NoOpReplies(), 10, 10)
+                .save();
         CheckpointManifest next = new CheckpointManifest(1, 10, 1, new byte[0], state, List.of());
         directory.get().removeObsolete(next, Set::of);
         compaction.join();

@@ -1,13 +1,13 @@
 package io.grape.store.checkpoint;
 
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.replica.CheckpointCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.request.Requests;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,8 +100,7 @@ class ReplacedCheckpointTest {
         StoreManifest empty = StoreManifest.empty(new StoreManifest.Sizes(16, 1024), List.of(), 0);
         var store = new StoreSection(1, -sequence, empty, new int[0][]);
         Files.createDirectory(directory.resolve(store.directoryName()));
-        try (var machine =
-                new StateMachine((_, _) -> PlaceholderStore.INSTANCE, new CheckpointReplica.NoOpReplies(), 1, 1)) {
+        try (var machine = TestMachines.data((_, _) -> new EmptyStore(), new CheckpointReplica.NoOpReplies(), 1, 1)) {
             byte[] members = new MembershipTracker(machine, Membership.ofVoters(List.of(1))).membership();
             checkpointer.submit(new StateCapture(1, 9, 1, members, machine.save(), List.of(store)));
         }

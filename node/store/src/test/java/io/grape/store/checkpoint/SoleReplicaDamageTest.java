@@ -1,10 +1,10 @@
 package io.grape.store.checkpoint;
 
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.replica.CheckpointCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.request.DamagedPoints;
 import io.grape.vectors.model.DamagedPointException;
 import java.io.IOException;
@@ -77,7 +77,8 @@ class SoleReplicaDamageTest {
 
     private static String damagedPoints(CheckpointReplica replica) {
         return DamagedPoints.describe(
-                        replica.machine(), replica.machine().catalog().byId(1))
+                        replica.machine().quarantine(),
+                        replica.machine().catalog().byId(1))
                 .orElse("");
     }
 

@@ -1,18 +1,18 @@
 package io.grape.store.compaction;
 
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.checkpoint.CheckpointDirectory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.model.schema.Metric;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.request.Requests;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.TestMachines;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
@@ -46,7 +46,7 @@ class CompactionSchedulerTest {
     private final RetiredStores retiredStores = new RetiredStores(closer::add);
     private final UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
     private Executor idMapExecutor = Runnable::run;
-    private StateMachine machine;
+    private DataStateMachine machine;
     private CompactionScheduler compactions;
     private MappedStore original;
     private long nowNs;
@@ -56,7 +56,7 @@ class CompactionSchedulerTest {
     @BeforeEach
     void fillStoreWithDeletedRows() {
         Path collections = home.resolve("collections");
-        machine = new StateMachine(
+        machine = TestMachines.data(
                 (id, columns) -> new MappedStore(PointStore.open(
                         PointStoreConfig.of(collections.resolve(Integer.toString(id)), columns, BUDGET_BYTES))),
                 new CheckpointReplica.NoOpReplies(),
@@ -82,7 +82,7 @@ class CompactionSchedulerTest {
                 retiredStores,
                 new CompactionWindow(Math.floorMod(nowNs + 50 * CYCLE_NS, CompactionWindow.PERIOD_NS)),
                 () -> {});
-        machine.setDisposal(retiredStores);
+        machine.stores().setDisposal(retiredStores);
     }
 
     @AfterEach
@@ -129,19 +129,23 @@ class CompactionSchedulerTest {
 
     @Test
     void storeReplacedBySnapshotClosesInBackground() {
-        machine.load(9, machine.save(), _ -> PlaceholderStore.INSTANCE);
+        machine.load(
+                9,
+                machine.save(),
+                _ -> new MappedStore(
+                        PointStore.open(PointStoreConfig.of(home.resolve("snapshot"), List.of(), BUDGET_BYTES))));
 
-        assertOriginalClosesInBackground();
+        assertOriginalClosesInBackground("snapshot");
     }
 
-    private void assertOriginalClosesInBackground() {
+    private void assertOriginalClosesInBackground(String... otherStores) {
         runCycles(1);
-        assertThat(compactions.directories()).containsExactly("1");
+        assertThat(compactions.directories()).contains("1").hasSize(1 + otherStores.length);
         assertThatThrownBy(this::reopenOriginal).hasMessageContaining("in use");
 
         closer.remove().run();
         runCycles(1);
-        assertThat(compactions.directories()).isEmpty();
+        assertThat(compactions.directories()).containsExactly(otherStores);
         reopenOriginal();
     }
 

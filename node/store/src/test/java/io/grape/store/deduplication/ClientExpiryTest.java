@@ -1,10 +1,10 @@
 package io.grape.store.deduplication;
 
-import io.grape.store.testing.StateMachineFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
+import io.grape.store.testing.StateMachineFixture;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;

@@ -1,17 +1,18 @@
 package io.grape.store.deduplication;
 
-import io.grape.store.storage.StoreFactory;
-import io.grape.store.state.StateSample;
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Replies;
-import io.grape.store.testing.EmptyStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.SeededTest;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
+import io.grape.store.state.StateSample;
+import io.grape.store.storage.StoreFactory;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,8 +59,8 @@ class ExactlyOnceStateProperty {
         SplittableRandom random = new SplittableRandom(seed);
         RecordingReplies responses = new RecordingReplies();
         RecordingReplies otherResponses = new RecordingReplies();
-        StateMachine machine = machine(responses);
-        StateMachine other = machine(otherResponses);
+        DataStateMachine machine = machine(responses);
+        DataStateMachine other = machine(otherResponses);
         Map<Long, Long> nextSequence = new HashMap<>();
         List<Write> sent = new ArrayList<>();
         Map<Write, Long> applied = new HashMap<>();
@@ -101,17 +102,17 @@ class ExactlyOnceStateProperty {
         return new Write(client, sequence, knownIndex);
     }
 
-    private static StateMachine machine(Replies replies) {
+    private static DataStateMachine machine(Replies replies) {
         StoreFactory emptyStores = (id, columns) -> new EmptyStore();
-        return new StateMachine(emptyStores, replies, MAX_CLIENTS, 1);
+        return TestMachines.data(emptyStores, replies, MAX_CLIENTS, 1);
     }
 
-    private void apply(StateMachine machine, StateMachine other, long index) {
+    private void apply(DataStateMachine machine, DataStateMachine other, long index) {
         machine.apply(index, EntryType.COMMAND.value(), requests.buffer(), 0, requests.length());
         other.apply(index, EntryType.COMMAND.value(), requests.buffer(), 0, requests.length());
     }
 
-    private static long hash(StateMachine machine) {
+    private static long hash(DataStateMachine machine) {
         StateSample sample = new StateSample();
         assertThat(machine.sample(sample)).isTrue();
         return sample.hash();

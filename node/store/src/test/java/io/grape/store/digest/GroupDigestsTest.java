@@ -8,12 +8,13 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.ownership.OwnedShards;
-import io.grape.store.request.Requests;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.storage.MappedStore;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
+import io.grape.store.request.Requests;
+import io.grape.store.state.StateLimits;
+import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
@@ -52,14 +53,14 @@ class GroupDigestsTest {
     private final class Replica implements AutoCloseable {
         final GroupDigests digests = new GroupDigests(GROUP, TABLE.shardCount());
         final OwnedShards owned = new OwnedShards(GROUP, TABLE);
-        final StateMachine machine;
+        final DataStateMachine machine;
         private int applied;
 
         Replica(String name) {
             owned.setCheckListener(digests);
             StoreFactory stores = (id, columns) -> new MappedStore(
                     PointStore.open(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
-            machine = new StateMachine(stores, new NoOpReplies(), 100, 10, owned);
+            machine = new DataStateMachine(stores, new NoOpReplies(), new StateLimits(100, 10), owned);
         }
 
         void applyAll() {

@@ -9,14 +9,15 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.shards.ShardHash;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.ownership.OwnedShards;
-import io.grape.store.request.Requests;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
-import io.grape.store.storage.MappedStore;
-import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
 import io.grape.store.catalog.WireConversions;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Replies;
+import io.grape.store.request.Requests;
+import io.grape.store.state.StateLimits;
+import io.grape.store.storage.MappedStore;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -48,7 +49,7 @@ class ShardRowCounterTest {
     private final Requests requests = new Requests();
     private final long[] live = new long[SHARDS];
     private final long[] deleted = new long[SHARDS];
-    private StateMachine machine;
+    private DataStateMachine machine;
     private ShardRowCounter counter;
     private long sequence;
     private long index;
@@ -64,12 +65,11 @@ class ShardRowCounterTest {
 
     @BeforeEach
     void start() {
-        machine = new StateMachine(
+        machine = new DataStateMachine(
                 (id, columns) -> new MappedStore(
                         PointStore.open(PointStoreConfig.of(directory.resolve("s" + id), columns, 1L << 30))),
                 new NoOpReplies(),
-                100,
-                10,
+                new StateLimits(100, 10),
                 new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(0))));
         counter = new ShardRowCounter(SHARDS, machine::catalog, machine.quarantine());
         setCatalog(
@@ -220,7 +220,7 @@ class ShardRowCounterTest {
         compacted.points().upsert(0, 5, index, vector, 0, vector, 0, 0);
         Collection points = Objects.requireNonNull(machine.catalog().byId(1));
         assertThat(compacted.stateHash()).isEqualTo(points.store().stateHash());
-        machine.replaceStore(points, compacted);
+        machine.stores().replace(points, compacted);
         Arrays.fill(deleted, 0);
         assertCounts(count());
     }

@@ -8,16 +8,18 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.digest.ShardRowCounter;
-import io.grape.store.ownership.OwnedShards;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.storage.CollectionStore;
+import io.grape.store.catalog.Collection;
+import io.grape.store.digest.ShardRowCounter;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Replies;
 import io.grape.store.state.EntryTask;
+import io.grape.store.state.StateLimits;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.Quarantine;
-import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import java.nio.ByteOrder;
@@ -49,12 +51,11 @@ class ShardRowsTest {
         public void rejected(long sessionId, long correlationId, ErrorCode code) {}
     }
 
-    private StateMachine machine() {
-        StateMachine machine = new StateMachine(
+    private DataStateMachine machine() {
+        DataStateMachine machine = new DataStateMachine(
                 (id, columns) -> new MappedStore(PointStore.open(PointStoreConfig.of(directory, columns, 1L << 28))),
                 new NoOpReplies(),
-                1,
-                1,
+                new StateLimits(1, 1),
                 new OwnedShards(1, InitialShardTable.of(1 << SHARD_BITS, 1, List.of(0))));
         ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
         int length = new CatalogEntry(1, 2, List.of(CollectionDefinition.of(1, "points", 2, Metric.DOT))).encode(entry);
@@ -69,7 +70,7 @@ class ShardRowsTest {
         ((MappedStore) store).points().upsert(0, id, version, vector, 0, vector, 0, (int) (id % 5));
     }
 
-    private Map<Integer, ContentDigest> digest(Catalog catalog, int... shards) {
+    private Map<Integer, ContentDigest> digest(Catalog<Collection> catalog, int... shards) {
         Map<Integer, ShardDigest> digests = new HashMap<>();
         for (int shard : shards) {
             digests.put(shard, new ShardDigest());
@@ -84,8 +85,8 @@ class ShardRowsTest {
 
     @Test
     void shardRowIndexDoesNotAffectDigestsOrDeletes() {
-        try (StateMachine machine = machine()) {
-            Catalog catalog = machine.catalog();
+        try (DataStateMachine machine = machine()) {
+            Catalog<Collection> catalog = machine.catalog();
             CollectionStore store = catalog.all().getFirst().store();
             for (long id = 0; id < POINTS; id++) {
                 upsert(store, id, 1);

@@ -3,8 +3,8 @@ package io.grape.store.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.migration.ByteCursor;
-import io.grape.store.storage.CollectionStore;
 import io.grape.store.state.EntryTask;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;

@@ -9,14 +9,14 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.request.Requests;
-import io.grape.store.testing.EmptyStore;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
+import io.grape.store.request.Requests;
+import io.grape.store.state.StateLimits;
 import io.grape.store.storage.StoreFactory;
+import io.grape.store.testing.EmptyStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,10 +27,10 @@ class ShardOwnershipGuardTest {
 
     private final List<ErrorCode> results = new ArrayList<>();
     private final OwnedShards owned = new OwnedShards(1, TABLE);
-    private final StateMachine state = machine((id, columns) -> new CloseHookStore(this::search), owned);
+    private final DataStateMachine state = machine((id, columns) -> new CloseHookStore(this::search), owned);
     private final HostedGroup group = new HostedGroup(1, state, () -> 1, new GroupStatus());
 
-    private static StateMachine machine(StoreFactory stores, OwnedShards owned) {
+    private static DataStateMachine machine(StoreFactory stores, OwnedShards owned) {
         Replies noOpReplies = new Replies() {
             @Override
             public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
@@ -38,7 +38,7 @@ class ShardOwnershipGuardTest {
             @Override
             public void rejected(long sessionId, long correlationId, ErrorCode code) {}
         };
-        StateMachine machine = new StateMachine(stores, noOpReplies, 10, 10, owned);
+        DataStateMachine machine = new DataStateMachine(stores, noOpReplies, new StateLimits(10, 10), owned);
         Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
         machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         return machine;
@@ -46,7 +46,7 @@ class ShardOwnershipGuardTest {
 
     /** Simulates a search that looked up the old store before the snapshot and starts just before that store closes. */
     private void search() {
-        ShardOwnershipGuard guard = new ShardOwnershipGuard(group);
+        ShardOwnershipGuard guard = new ShardOwnershipGuard();
         guard.begin(group);
         results.add(guard.end());
     }
@@ -55,10 +55,10 @@ class ShardOwnershipGuardTest {
     void readOfStoreReplacedBySnapshotIsRejected() {
         // The snapshot owns a different set of shards.
         byte[] snapshot =
-                machine(PlaceholderStore::create, new OwnedShards(2, TABLE)).save();
-        state.load(9, snapshot, id -> PlaceholderStore.INSTANCE);
+                machine((_, _) -> new EmptyStore(), new OwnedShards(2, TABLE)).save();
+        state.load(9, snapshot, id -> new EmptyStore());
         assertThat(results).containsExactly(ErrorCode.MIGRATING);
-        ShardOwnershipGuard guard = new ShardOwnershipGuard(group);
+        ShardOwnershipGuard guard = new ShardOwnershipGuard();
         guard.begin(group);
         assertThat(guard.end()).isEqualTo(ErrorCode.OK);
         assertThat(guard.coverage()).isEqualTo(ShardCoverage.of(TABLE, 2));

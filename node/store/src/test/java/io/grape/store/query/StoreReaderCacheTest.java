@@ -8,14 +8,15 @@ import io.grape.model.schema.Metric;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
-import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.testing.EmptyStore;
-import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
+import io.grape.store.testing.TestMachines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
 class StoreReaderCacheTest {
     private static final int GROUP = HostedGroups.METADATA;
 
-    private final StateMachine state = new StateMachine((id, columns) -> new EmptyStore(), new NoOpReplies(), 9, 9);
+    private final DataStateMachine state =
+            TestMachines.data((id, columns) -> new EmptyStore(), new NoOpReplies(), 9, 9);
     private final HostedGroups groups = new HostedGroups(
             List.of(new HostedGroup(GROUP, state, () -> 1, new GroupStatus())),
             new ShardRouter(InitialShardTable.of(16, 1, List.of(0))));
@@ -63,7 +65,7 @@ class StoreReaderCacheTest {
         Collection other = create("other");
         readers.get(GROUP, other);
         readers.get(GROUP, create("compacted"));
-        state.replaceStore(Objects.requireNonNull(state.catalog().byName("compacted")), new EmptyStore());
+        state.stores().replace(Objects.requireNonNull(state.catalog().byName("compacted")), new EmptyStore());
         Collection compacted = Objects.requireNonNull(state.catalog().byName("compacted"));
         readers.get(GROUP, compacted);
         assertThat(openReaders).containsExactly(other.store(), compacted.store());

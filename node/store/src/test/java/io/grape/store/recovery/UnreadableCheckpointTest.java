@@ -1,14 +1,14 @@
 package io.grape.store.recovery;
 
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.checkpoint.CheckpointFiles;
-import io.grape.store.replica.CheckpointCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;

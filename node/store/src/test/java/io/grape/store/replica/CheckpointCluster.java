@@ -1,10 +1,5 @@
 package io.grape.store.replica;
 
-import io.grape.store.snapshot.SnapshotSendLimiter;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.CheckpointPolicy;
-import io.grape.store.checkpoint.CheckpointFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
@@ -12,8 +7,13 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.core.Role;
-import io.grape.store.request.Requests;
 import io.grape.store.catalog.Collection;
+import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.CheckpointPolicy;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.request.Requests;
+import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.vectors.PointReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -293,7 +293,7 @@ public final class CheckpointCluster implements AutoCloseable {
         expected.forEach((id, expectedStamp) -> assertThat(stampOf(replica, collectionId, id))
                 .as("point %d", id)
                 .isEqualTo(expectedStamp));
-        assertThat(replica.machine().catalog().points()).isEqualTo(expected.size());
+        assertThat(replica.machine().stores().points()).isEqualTo(expected.size());
     }
 
     private static long stampOf(CheckpointReplica replica, int collectionId, long id) {

@@ -1,9 +1,10 @@
 package io.grape.store.replica;
 
-import io.grape.store.recovery.StoredCheckpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Wait;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.recovery.StoredCheckpoints;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ class CheckpointMaintenanceTest {
             cluster.createCollection("a");
             checkpoints.request();
             cluster.runUntil("a checkpoint", () -> checkpoints.counters().completed() > 0);
-            var files = new GroupCheckpoints.Directories(
+            var files = new GroupDirectories(
                     cluster.directory(1).resolve("checkpoints"),
                     cluster.directory(1).resolve("collections"));
             Path manifest = files.manifests()

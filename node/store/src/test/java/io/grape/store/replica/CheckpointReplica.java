@@ -1,9 +1,5 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.CheckpointPolicy;
-import io.grape.store.checkpoint.CheckpointFiles;
 import com.lmax.disruptor.Sequence;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -23,12 +19,18 @@ import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.raft.pipeline.RequestSink;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.CheckpointPolicy;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
+import io.grape.store.state.StateSample;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.request.Replies;
-import io.grape.store.state.StateMachine;
-import io.grape.store.state.StateSample;
+import io.grape.store.testing.TestMachines;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -47,7 +49,7 @@ public final class CheckpointReplica implements AutoCloseable {
 
     private final int nodeId;
     private final Journal journal;
-    private final StateMachine machine;
+    private final DataStateMachine machine;
     private final InboundRing inbound = new InboundRing(1024, 4 << 20);
     private final CheckpointResources shared;
     private final GroupCheckpoints checkpoints;
@@ -76,7 +78,7 @@ public final class CheckpointReplica implements AutoCloseable {
         this.shared = new CheckpointResources(replicaConfig.cluster().sendLimiter(), "test-" + nodeId);
         Path directory = replicaConfig.directory();
         journal = openJournal(nodeId, replicaConfig);
-        StateMachine state = new StateMachine(
+        DataStateMachine state = TestMachines.data(
                 (id, columns) -> new MappedStore(PointStore.open(storeConfig(
                         directory.resolve("collections").resolve(Integer.toString(id)),
                         columns,
@@ -89,8 +91,7 @@ public final class CheckpointReplica implements AutoCloseable {
         try {
             checkpoints = GroupCheckpoints.open(
                     new GroupCheckpoints.Setup(
-                            new GroupCheckpoints.Directories(
-                                    directory.resolve("checkpoints"), directory.resolve("collections")),
+                            new GroupDirectories(directory.resolve("checkpoints"), directory.resolve("collections")),
                             state,
                             this::openStore,
                             journal,
@@ -247,7 +248,7 @@ public final class CheckpointReplica implements AutoCloseable {
         return appliedIndex.get();
     }
 
-    public StateMachine machine() {
+    public DataStateMachine machine() {
         return machine;
     }
 

@@ -1,9 +1,5 @@
 package io.grape.store.replica;
 
-import io.grape.store.recovery.StoredCheckpoints;
-import io.grape.store.snapshot.SnapshotSendLimiter;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.Checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.lmax.disruptor.Sequence;
@@ -12,8 +8,13 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.ApplyAgent;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.recovery.StoredCheckpoints;
+import io.grape.store.snapshot.SnapshotSendLimiter;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,9 +71,9 @@ class CorruptEntryTest {
 
     private GroupCheckpoints.Setup setup(Journal journal) {
         return new GroupCheckpoints.Setup(
-                new GroupCheckpoints.Directories(directory.resolve("checkpoints"), directory.resolve("collections")),
-                new StateMachine(PlaceholderStore::create, new CheckpointReplica.NoOpReplies(), 100, 8),
-                (_, _) -> PlaceholderStore.INSTANCE,
+                new GroupDirectories(directory.resolve("checkpoints"), directory.resolve("collections")),
+                TestMachines.data((_, _) -> new EmptyStore(), new CheckpointReplica.NoOpReplies(), 100, 8),
+                (_, _) -> new EmptyStore(),
                 journal,
                 journal.group(1),
                 Membership.ofVoters(List.of(1)),

@@ -1,17 +1,17 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointVerifier;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.BlockChecksums;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.checkpoint.BlockChecksums;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.CheckpointVerifier;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.checkpoint.StoreSection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -118,7 +118,7 @@ class CrashScenario {
         Files.write(manifest, intact);
         try (CheckpointCluster cluster = new CheckpointCluster(
                 directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
-            assertThat(cluster.start(1).machine().catalog().points()).isEqualTo(200);
+            assertThat(cluster.start(1).machine().stores().points()).isEqualTo(200);
         }
     }
 
@@ -163,7 +163,7 @@ class CrashScenario {
                     .hasMessageContaining("segment-0-1")
                     .hasMessageContaining("missing");
             Files.write(segment, intact);
-            assertThat(cluster.start(1).machine().catalog().points()).isEqualTo(200);
+            assertThat(cluster.start(1).machine().stores().points()).isEqualTo(200);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;

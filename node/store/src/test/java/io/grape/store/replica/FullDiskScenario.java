@@ -1,10 +1,10 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointPolicy;
-import io.grape.store.checkpoint.CheckpointCounters;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.checkpoint.CheckpointPolicy;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.store.request.Requests;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

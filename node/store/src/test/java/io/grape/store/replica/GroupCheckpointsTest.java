@@ -1,10 +1,10 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.checkpoint.CheckpointPolicy;
-import io.grape.store.checkpoint.Checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointPolicy;
+import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.request.Requests;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class GroupCheckpointsTest {
             assertThat(restarted.appliedIndex()).isEqualTo(applied);
             assertThat(restarted.hash()).isEqualTo(hash);
             cluster.write(1, 50, 90);
-            assertThat(restarted.machine().catalog().points()).isEqualTo(90);
+            assertThat(restarted.machine().stores().points()).isEqualTo(90);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.CheckpointStep;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.checkpoint.CheckpointStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.grape.store.replica;
 
-import io.grape.store.snapshot.SnapshotSendLimiter;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +11,10 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateMachine;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.snapshot.SnapshotSendLimiter;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.TestMachines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -118,8 +119,8 @@ class MissingLogCheckTest {
 
     private GroupCheckpoints.Setup setup(Journal journal, int groupId, List<Integer> initialMembers) {
         return new GroupCheckpoints.Setup(
-                new GroupCheckpoints.Directories(directory.resolve("checkpoints"), directory.resolve("collections")),
-                new StateMachine(PlaceholderStore::create, new CheckpointReplica.NoOpReplies(), 100, 8),
+                new GroupDirectories(directory.resolve("checkpoints"), directory.resolve("collections")),
+                TestMachines.data((_, _) -> new EmptyStore(), new CheckpointReplica.NoOpReplies(), 100, 8),
                 (path, section) -> {
                     throw new AssertionError("no store should be opened");
                 },

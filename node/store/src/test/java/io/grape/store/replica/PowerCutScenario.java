@@ -1,9 +1,9 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointStep;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -140,7 +140,7 @@ class PowerCutScenario {
         long stamp = cluster.latestStamp(replica, 1);
         replica.checkpoints().request();
         cluster.runUntil("log compaction", () -> replica.log().firstIndex() > index);
-        replica.machine().compactionRequests().submit(1, 1, 0);
+        replica.machine().stores().compactionRequests().submit(1, 1, 0);
         CrashTestSupport.runUntilCrash(step, () -> cluster.runUntil("the crash", () -> false));
         assertThat(replica.appliedIndex()).isEqualTo(index);
         cluster.kill(1);

@@ -1,7 +1,7 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.store.checkpoint.CheckpointFiles;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;

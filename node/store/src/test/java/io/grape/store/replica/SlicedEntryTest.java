@@ -1,12 +1,12 @@
 package io.grape.store.replica;
 
-import io.grape.store.checkpoint.Checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.store.checkpoint.Checkpoint;
 import io.grape.store.request.Requests;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;

@@ -1,8 +1,8 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.CheckpointManifest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.checkpoint.CheckpointManifest;
 import io.grape.store.storage.CollectionStore;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

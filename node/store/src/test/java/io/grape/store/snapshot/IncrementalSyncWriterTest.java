@@ -1,14 +1,14 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.replica.FullDisk;
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.replica.CheckpointCluster;
-import static io.grape.store.snapshot.IncrementalSyncWriter.MAX_UNSYNCED_BYTES;
 import static io.grape.store.checkpoint.StoreSection.BLOCK_BYTES;
+import static io.grape.store.snapshot.IncrementalSyncWriter.MAX_UNSYNCED_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
+import io.grape.store.replica.FullDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

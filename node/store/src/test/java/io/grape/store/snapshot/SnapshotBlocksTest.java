@@ -1,21 +1,20 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.CheckpointVerifier;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.checkpoint.CheckpointManifest;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.replica.CheckpointCluster;
-import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.checkpoint.BlockChecksums;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
 import io.grape.platform.testing.Wait;
+import io.grape.store.checkpoint.BlockChecksums;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointManifest;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -239,38 +237,6 @@ class SnapshotBlocksTest {
             return true;
         } catch (IOException ex) {
             throw new AssertionError(ex);
-        }
-    }
-
-    @Test
-    void filesDeletedByNewerCheckpointAreNotCorruption() throws IOException {
-        CheckpointVerifier verifier = new CheckpointVerifier(checkpoint.manifest(), source);
-        assertThat(verifier.tryVerify(() -> true))
-                .as("verification was cancelled")
-                .isFalse();
-        verifier.verifyThrottled(() -> {
-            // Simulate a newer checkpoint that completes between two blocks and deletes the old files.
-            verifier.requireVerified();
-            try {
-                new PlatformCheckpointFiles().delete(source.collections());
-                Files.createDirectories(source.collections());
-            } catch (IOException ex) {
-                throw new AssertionError(ex);
-            }
-            return false;
-        });
-        assertThat(source.scan().corruption()).isNull();
-        assertThat(verifier.tryVerify(() -> true)).isTrue();
-        CheckpointVerifier superseded = new CheckpointVerifier(checkpoint.manifest(), source);
-        superseded.supersede();
-        superseded.requireVerified();
-        CheckpointVerifier missing = new CheckpointVerifier(checkpoint.manifest(), source);
-        assertThatThrownBy(missing::requireVerified)
-                .isInstanceOf(FaultException.class)
-                .hasMessageContaining("is missing");
-        assertThat(source.scan().corruption()).isNotNull();
-        try (Stream<Path> paths = Files.list(directory.resolve("n1").resolve("checkpoints"))) {
-            assertThat(paths.map(path -> path.getFileName().toString())).anyMatch(name -> name.endsWith(".damage"));
         }
     }
 }

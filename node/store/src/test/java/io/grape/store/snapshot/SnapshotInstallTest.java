@@ -1,14 +1,14 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.recovery.StoredCheckpoints;
-import io.grape.store.replica.GroupCheckpoints;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.replica.CheckpointCluster;
-import io.grape.store.checkpoint.Checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.recovery.StoredCheckpoints;
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -206,7 +206,7 @@ class SnapshotInstallTest {
                 new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), 1024)) {
             int follower = createLaggingFollower(cluster, 500);
             Path home = cluster.directory(follower);
-            var files = new GroupCheckpoints.Directories(home.resolve("checkpoints"), home.resolve("collections"));
+            var files = new GroupDirectories(home.resolve("checkpoints"), home.resolve("collections"));
             List<Boolean> hadManifest = new CopyOnWriteArrayList<>();
             CompletableFuture<Boolean> published = new CompletableFuture<>();
             CompletableFuture<Boolean> partitioned = new CompletableFuture<>();

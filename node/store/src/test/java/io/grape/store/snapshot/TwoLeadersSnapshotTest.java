@@ -1,23 +1,23 @@
 package io.grape.store.snapshot;
 
-import io.grape.store.checkpoint.StoreSection;
-import io.grape.store.checkpoint.PlatformCheckpointFiles;
-import io.grape.store.checkpoint.Checkpointer;
-import io.grape.store.checkpoint.CheckpointWriter;
-import io.grape.store.checkpoint.CheckpointVerifier;
-import io.grape.store.checkpoint.CheckpointStep;
-import io.grape.store.replica.CheckpointReplica;
-import io.grape.store.recovery.CheckpointRecovery;
-import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.CheckpointCounters;
-import io.grape.store.replica.CheckpointCluster;
-import io.grape.store.checkpoint.Checkpoint;
-import io.grape.store.checkpoint.BlockChecksums;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Wait;
+import io.grape.store.checkpoint.BlockChecksums;
+import io.grape.store.checkpoint.Checkpoint;
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.checkpoint.CheckpointDirectory;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.checkpoint.CheckpointVerifier;
+import io.grape.store.checkpoint.CheckpointWriter;
+import io.grape.store.checkpoint.Checkpointer;
+import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.recovery.CheckpointRecovery;
+import io.grape.store.replica.CheckpointCluster;
+import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.storage.MappedStore;
-import io.grape.store.state.PlaceholderStore;
+import io.grape.store.testing.EmptyStore;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
@@ -125,7 +125,7 @@ class TwoLeadersSnapshotTest {
                 writer, Set::of, null, thrown -> failure.set(thrown), () -> nowNs, Runnable::run, "test");
         SnapshotReceiver receiver = new SnapshotReceiver(
                 followerDirectory,
-                new CheckpointRecovery(followerDirectory, (storePath, section) -> PlaceholderStore.INSTANCE),
+                new CheckpointRecovery(followerDirectory, (storePath, section) -> new EmptyStore()),
                 checkpointer,
                 worker,
                 CheckpointStep.Listener.NONE,
@@ -135,7 +135,7 @@ class TwoLeadersSnapshotTest {
 
         Wait.until("the snapshot worker", () -> {
             // Acknowledge pause requests on behalf of the apply thread.
-            checkpointer.barrier().shouldPause();
+            receiver.barrier().shouldPause();
             assertThat(checkpointer.counters().rejectedBlocks()).isLessThan(20);
             return send(receiver, second) == second.layout().trailerOffset();
         });

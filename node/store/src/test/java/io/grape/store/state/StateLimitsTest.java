@@ -1,10 +1,11 @@
 package io.grape.store.state;
 
-import io.grape.store.testing.StateMachineFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
+import io.grape.store.testing.EmptyStore;
+import io.grape.store.testing.StateMachineFixture;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +45,7 @@ class StateLimitsTest {
             first.apply(requests.limits(1, 7));
             assertThat(second.hash()).isNotEqualTo(first.hash());
 
-            second.machine.load(0, first.machine.save(), _ -> PlaceholderStore.INSTANCE);
+            second.machine.load(0, first.machine.save(), _ -> new EmptyStore());
 
             assertThat(second.hash()).isEqualTo(first.hash());
             create(second, 1);

@@ -1,19 +1,21 @@
 package io.grape.store.state;
 
-import io.grape.codecs.Sequences;
-import io.grape.store.storage.StoreFactory;
-import io.grape.store.request.Replies;
-import io.grape.store.storage.MappedStore;
-import io.grape.store.catalog.Collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.schema.Metric;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Collection;
+import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.storage.StoreFactory;
+import io.grape.store.testing.TestMachines;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import java.nio.file.Path;
@@ -34,7 +36,7 @@ class StateMachineTest {
 
     private final List<String> replies = new ArrayList<>();
     private final Requests requests = new Requests();
-    private StateMachine machine;
+    private DataStateMachine machine;
     private long index;
 
     @BeforeEach
@@ -47,7 +49,7 @@ class StateMachineTest {
         machine.close();
     }
 
-    private StateMachine machine(String name, List<String> log) {
+    private DataStateMachine machine(String name, List<String> log) {
         Replies recorder = new Replies() {
             @Override
             public void written(long session, long correlation, long entryIndex, int changed, boolean duplicate) {
@@ -61,7 +63,7 @@ class StateMachineTest {
         };
         StoreFactory stores = (id, columns) ->
                 new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
-        return new StateMachine(stores, recorder, 100, MAX_COLLECTIONS);
+        return TestMachines.data(stores, recorder, 100, MAX_COLLECTIONS);
     }
 
     @Test
@@ -91,7 +93,7 @@ class StateMachineTest {
         apply(requests.upsert(1, 3, 1, 1, 30, false, new float[] {3, 3}));
         apply(requests.upsert(1, 2, 1, 1, 20, false, new float[] {2, 2}));
         assertThat(replies).containsExactly("1: 1 at 1", "3: 1 at 2", "2: 1 at 3");
-        assertThat(machine.catalog().points()).isEqualTo(2);
+        assertThat(machine.stores().points()).isEqualTo(2);
     }
 
     @Test
@@ -114,7 +116,7 @@ class StateMachineTest {
         assertThat(replies)
                 .containsExactly(
                         "1: UNKNOWN_COLLECTION", "1: 1 at 2", "1: UNKNOWN_COLLECTION", "2: DIMENSION_MISMATCH");
-        assertThat(machine.catalog().points()).isZero();
+        assertThat(machine.stores().points()).isZero();
     }
 
     @Test
@@ -148,7 +150,7 @@ class StateMachineTest {
         apply(requests.delete(1, 3, 1, 2, 3));
         apply(requests.delete(1, 4, 9, 2));
         assertThat(replies).contains("3: 1 at 3", "4: UNKNOWN_COLLECTION");
-        assertThat(machine.catalog().points()).isOne();
+        assertThat(machine.stores().points()).isOne();
     }
 
     @Test
@@ -165,7 +167,7 @@ class StateMachineTest {
         List<String> otherReplies = new ArrayList<>();
         StateSample sample = new StateSample();
         StateSample otherSample = new StateSample();
-        try (StateMachine other = machine("b", otherReplies)) {
+        try (DataStateMachine other = machine("b", otherReplies)) {
             Random random = new Random(11);
             applyBoth(other, requests.create(1, 1, "c", 4, Metric.DOT));
             for (int sequence = 2; sequence < 200; sequence++) {
@@ -189,7 +191,7 @@ class StateMachineTest {
         }
     }
 
-    private void applyBoth(StateMachine other, Requests request) {
+    private void applyBoth(DataStateMachine other, Requests request) {
         apply(request);
         other.apply(index, EntryType.COMMAND.value(), request.buffer(), 0, request.length());
     }

@@ -1,13 +1,13 @@
 package io.grape.store.testing;
 
-import io.grape.store.storage.CollectionStore;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import java.util.List;
 
-/** An always-empty store that, unlike {@link PlaceholderStore}, accepts deletes. */
+/** An always-empty store that accepts deletes. */
 public class EmptyStore implements CollectionStore {
     @Override
     public void put(Row row) {}

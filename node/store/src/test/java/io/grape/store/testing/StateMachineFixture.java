@@ -1,13 +1,13 @@
 package io.grape.store.testing;
 
-import io.grape.store.storage.StoreFactory;
-import io.grape.store.state.StateSample;
-import io.grape.store.state.StateMachine;
-import io.grape.store.request.Replies;
-import io.grape.store.storage.MappedStore;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
+import io.grape.store.state.StateSample;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
 /** Runs a state machine on real stores and records each response as a line of text. */
 public final class StateMachineFixture implements AutoCloseable {
     public final List<String> replies = new ArrayList<>();
-    public final StateMachine machine;
+    public final DataStateMachine machine;
     private long index;
 
     public StateMachineFixture(Path directory, int maxClients) {
@@ -40,7 +40,7 @@ public final class StateMachineFixture implements AutoCloseable {
         };
         StoreFactory stores = (id, columns) -> new MappedStore(
                 PointStore.open(PointStoreConfig.of(directory.resolve("collection" + id), columns, 1L << 30)));
-        machine = new StateMachine(stores, recorder, maxClients, 4);
+        machine = TestMachines.data(stores, recorder, maxClients, 4);
     }
 
     /** Applies a command as the next entry and returns its response, or an empty string if there is none. */

@@ -1,0 +1,114 @@
+package io.grape.store.apply;
+
+import io.grape.codecs.Operation;
+import io.grape.platform.HotPath;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.CatalogEntry;
+import io.grape.store.catalog.Collection;
+import io.grape.store.migration.GroupRows;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Replies;
+import io.grape.store.state.EntryTask;
+import io.grape.store.state.ReplicaStores;
+import io.grape.store.state.StateLimits;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.WriteHandlers;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.StoreFactory;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+
+/** The state machine of a data group: the points of the shards that it owns. The getters are thread-safe. */
+public final class DataStateMachine extends StateMachine {
+    private final OwnedShards shards;
+    private final VersionHistory versions;
+    private final WriteHandlers<DataStateMachine> handlers = new WriteHandlers<>(
+            this,
+            Operation.Routing::isSharded,
+            Map.of(
+                    Operation.UPSERT, UpsertHandler::new,
+                    Operation.UPDATE, UpdateHandler::new,
+                    Operation.IMPORT_ROWS, ImportHandler::new,
+                    Operation.DELETE, DeleteHandler::new));
+
+    /**
+     * Creates the state before the first entry. The limits and shards must be equal on all replicas.
+     *
+     * @param factory creates the stores of new collections
+     * @param replies receives the outcome of each write
+     */
+    public DataStateMachine(StoreFactory factory, Replies replies, StateLimits limits, OwnedShards shards) {
+        super(new ReplicaStores(factory, shards::tracksChanges), replies, limits);
+        this.shards = shards;
+        this.versions = new VersionHistory(shards);
+        shards.bind(new GroupRows(stores(), deduplicator()));
+    }
+
+    /** Returns the group's shard ownership. */
+    @HotPath
+    public OwnedShards shards() {
+        return shards;
+    }
+
+    /** Returns the versions that applied entries assigned. */
+    public VersionHistory versions() {
+        return versions;
+    }
+
+    @Override
+    @HotPath
+    public Catalog<Collection> catalog() {
+        return stores().collections();
+    }
+
+    @Override
+    @HotPath
+    public WriteHandlers<?> handlers() {
+        return handlers;
+    }
+
+    @Override
+    protected void updateCatalog(CatalogEntry update) {
+        stores().update(update);
+    }
+
+    /** The leader proposes only versions that the metadata group has already activated. */
+    @Override
+    protected boolean mayActivate(int version) {
+        return true;
+    }
+
+    @Override
+    protected boolean applyCommand(int templateId, long index, DirectBuffer payload, int offset, int length) {
+        EntryTask work = shards.apply(templateId, index, payload, offset, length);
+        if (work == null) {
+            return false;
+        }
+        continueWith(work.thenRun(() -> {
+            effects().recordMigration(index, shards.migratedShards());
+            shards.migratedShards().forEach(shard -> versions.record(shard, index));
+        }));
+        return true;
+    }
+
+    @Override
+    protected byte[] saveGroupState() {
+        return shards.save();
+    }
+
+    @Override
+    protected void loadGroupState(
+            long index, CatalogEntry catalog, byte[] groupState, IntFunction<CollectionStore> storesById) {
+        shards.load(groupState);
+        IntStream.range(0, shards.shardCount()).forEach(shard -> versions.record(shard, index));
+        stores().load(catalog, storesById);
+        shards.onLoaded();
+    }
+
+    @Override
+    protected long groupHash() {
+        return catalog().hash(collection -> collection.store().stateHash()) + 31 * shards.hash();
+    }
+}

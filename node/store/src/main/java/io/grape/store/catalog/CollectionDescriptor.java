@@ -1,0 +1,51 @@
+package io.grape.store.catalog;
+
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.vectors.model.Column;
+import java.util.List;
+
+/** A collection as every group knows it: its definition, and the forms derived from that. Immutable. */
+public sealed class CollectionDescriptor permits Collection {
+    private final CollectionDefinition definition;
+    private final List<Column> columns;
+    private final byte[] encodedDefinition;
+
+    /** Creates the descriptor of a committed definition. */
+    public CollectionDescriptor(CollectionDefinition definition) {
+        this.definition = definition;
+        this.columns = WireConversions.columns(definition.schema());
+        this.encodedDefinition = CatalogCodec.encodeDefinition(definition);
+    }
+
+    /** Returns the catalog entry. */
+    public CollectionDefinition definition() {
+        return definition;
+    }
+
+    /** Returns the definition in the form of {@link CatalogCodec}. The array must not be modified. */
+    public byte[] encodedDefinition() {
+        return encodedDefinition;
+    }
+
+    /** Returns the id, which is never reused. */
+    public int id() {
+        return definition.id();
+    }
+
+    /** Returns the name. */
+    public String name() {
+        return definition.name();
+    }
+
+    /** Returns the committed schema. */
+    public CollectionSchema schema() {
+        return definition.schema();
+    }
+
+    /** Returns the storage columns of all named vectors, by ascending id. */
+    public List<Column> columns() {
+        return columns;
+    }
+}

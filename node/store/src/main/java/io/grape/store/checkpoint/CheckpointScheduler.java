@@ -1,0 +1,119 @@
+package io.grape.store.checkpoint;
+
+import io.grape.raft.journal.GroupLog;
+import io.grape.store.state.StateMachine;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.NanoClock;
+
+/** Decides when a replica takes a checkpoint, and captures its state. Call on the apply thread, between entries. */
+public final class CheckpointScheduler {
+    private final StateMachine machine;
+    private final MembershipTracker members;
+    private final GroupLog log;
+    private final Checkpointer checkpointer;
+    private final CheckpointPolicy policy;
+    private final LongSupplier journalPosition;
+    private final NanoClock clock;
+    private long lastIndex;
+    private long lastTimeAdvances;
+    private long lastJournalPosition;
+    private long lastCaptureNs;
+    private boolean haveFilesChanged;
+
+    /** Creates a scheduler for a state machine that is at the newest checkpoint. */
+    public CheckpointScheduler(
+            StateMachine machine,
+            MembershipTracker members,
+            GroupLog log,
+            Checkpointer checkpointer,
+            CheckpointPolicy policy,
+            LongSupplier journalPosition,
+            NanoClock clock) {
+        this.machine = machine;
+        this.members = members;
+        this.log = log;
+        this.checkpointer = checkpointer;
+        this.policy = policy;
+        this.journalPosition = journalPosition;
+        this.clock = clock;
+        this.lastJournalPosition = journalPosition.getAsLong();
+        onLoaded(checkpointer.newestIndex());
+    }
+
+    /** Measures the next interval from the checkpoint or snapshot that the state machine has just loaded. */
+    public void onLoaded(long index) {
+        lastIndex = index;
+        lastTimeAdvances = machine.timeAdvances();
+        lastCaptureNs = clock.nanoTime();
+    }
+
+    /** Makes a checkpoint due even if no entry has been applied, so that it deletes store files or records damage. */
+    public void onFilesChanged() {
+        haveFilesChanged = true;
+    }
+
+    /** Stops throttling the checkpoints that are being written. */
+    public void beginShutdown() {
+        checkpointer.beginShutdown();
+    }
+
+    /** Takes a checkpoint if any entries were applied since the last one. */
+    public void captureIfChanged(long index) {
+        if (index > lastIndex) {
+            capture(index, clock.nanoTime());
+        }
+    }
+
+    /** Takes a checkpoint at the applied index if one is due, and returns the amount of work done. */
+    public int captureIfDue(long index) {
+        long nowNs = clock.nanoTime();
+        long entries = index - lastIndex;
+        if (entries == 0 && nowNs - lastCaptureNs >= policy.intervalNs()) {
+            // Restart the interval. Otherwise all groups would checkpoint together on the first write after an idle
+            // period.
+            lastCaptureNs = nowNs;
+        }
+        long bytes = journalPosition.getAsLong() - lastJournalPosition;
+        boolean isRequested = haveFilesChanged || (checkpointer.isRequested() && index > checkpointer.newestIndex());
+        boolean due = isRequested || policy.isDue(entries, bytes, nowNs - lastCaptureNs);
+        if (!due || !checkpointer.isIdle()) {
+            return 0;
+        }
+        if (onlyTimeAdvanced(entries) && !isRequested && !policy.exceedsLogLimit(entries, bytes)) {
+            // Indexing may have progressed even without new writes.
+            StateCapture.requestIndexCheckpoints(machine);
+            lastCaptureNs = nowNs;
+        } else {
+            capture(index, nowNs);
+        }
+        return 1;
+    }
+
+    /**
+     * Returns whether the last checkpoint succeeded and only {@code TimeAdvance} entries follow it. They are cheap to
+     * replay, so idle groups need not sync their files.
+     */
+    private boolean onlyTimeAdvanced(long entries) {
+        return entries == machine.timeAdvances() - lastTimeAdvances && checkpointer.newestIndex() >= lastIndex;
+    }
+
+    private long termAt(long index) {
+        Checkpoint newest = checkpointer.newest();
+        if (newest != null && newest.index() == index) {
+            // The log may have been compacted up to this entry.
+            return newest.manifest().term();
+        }
+        return log.readTerm(index);
+    }
+
+    private void capture(long index, long nowNs) {
+        haveFilesChanged = false;
+        StateCapture capture = StateCapture.of(machine, log.groupId(), index, termAt(index), members.membership());
+        lastIndex = index;
+        lastTimeAdvances = machine.timeAdvances();
+        lastJournalPosition = journalPosition.getAsLong();
+        lastCaptureNs = nowNs;
+        checkpointer.counters().recordCapture(clock.nanoTime() - nowNs);
+        checkpointer.submit(capture);
+    }
+}

@@ -1,0 +1,11 @@
+package io.grape.store.checkpoint;
+
+import java.nio.file.Path;
+
+/**
+ * The locations of a group's files.
+ *
+ * @param manifests directory of the checkpoint manifests
+ * @param collections parent of the store directories
+ */
+public record GroupDirectories(Path manifests, Path collections) {}

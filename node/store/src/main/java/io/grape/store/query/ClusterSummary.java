@@ -1,0 +1,10 @@
+package io.grape.store.query;
+
+/** What status replies report from the state of the metadata group. Thread-safe. */
+public interface ClusterSummary {
+    /** Returns the cluster's random identifier, which backups record, or 0 until it has been assigned. */
+    long clusterUid();
+
+    /** Returns the number of voters assigned to a data group, or 0 if none are recorded. */
+    int desiredReplicas(int groupId);
+}

@@ -1,0 +1,41 @@
+package io.grape.store.replica;
+
+import io.grape.store.checkpoint.CheckpointScheduler;
+import io.grape.store.checkpoint.DamageTracker;
+import io.grape.store.compaction.CompactionScheduler;
+import io.grape.store.compaction.RetiredStores;
+
+/** Coordinates a replica's compactions and checkpoints. Call on the apply thread, between entries. */
+record StoreMaintenance(
+        CheckpointScheduler checkpoints,
+        CompactionScheduler compactions,
+        RetiredStores retiredStores,
+        DamageTracker damage) {
+    /** Does a bounded amount of work. */
+    int doWork(long appliedIndex) {
+        boolean haveFilesChanged = retiredStores.poll() > 0;
+        haveFilesChanged |= compactions.takeCheckpointRequest();
+        haveFilesChanged |= damage.takeCheckpointRequest();
+        if (haveFilesChanged) {
+            checkpoints.onFilesChanged();
+        }
+        int work = compactions.doWork();
+        // A checkpoint cannot delete the files of a store that is still closing, and there may be no later one.
+        return retiredStores.isEmpty() ? work + checkpoints.captureIfDue(appliedIndex) : work;
+    }
+
+    void onSnapshotLoaded(long index) {
+        compactions.abort();
+        checkpoints.onLoaded(index);
+    }
+
+    void beginShutdown() {
+        checkpoints.beginShutdown();
+        compactions.abort();
+    }
+
+    void takeFinalCheckpoint(long appliedIndex) {
+        retiredStores.awaitAll();
+        checkpoints.captureIfChanged(appliedIndex);
+    }
+}

@@ -1,0 +1,158 @@
+package io.grape.store.state;
+
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.platform.HotPath;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.CatalogEntry;
+import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.WireConversions;
+import io.grape.store.storage.CollectionStore;
+import io.grape.store.storage.CompactionRequests;
+import io.grape.store.storage.StagingStores;
+import io.grape.store.storage.StoreDisposal;
+import io.grape.store.storage.StoreFactory;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.segment.StoreDamage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+
+/**
+ * The open stores of one replica, which checkpoints, compaction and scrubbing work on. A data group has one for each
+ * collection, and its {@link StagingStores}.
+ *
+ * <p>Only the apply thread changes the set. The methods that return a value are thread-safe.
+ */
+public final class ReplicaStores {
+    private final StoreFactory factory;
+    private final BooleanSupplier isExporting;
+    private final StagingStores staging;
+    private final CompactionRequests compactionRequests = new CompactionRequests();
+    private final AtomicLong updatedBytes = new AtomicLong();
+    private volatile Catalog<Collection> collections = Catalog.empty();
+    private volatile StoreDamage.Policy damagePolicy = StoreDamage.Policy.NEVER;
+    private StoreDisposal disposal = StoreDisposal.IMMEDIATE;
+
+    /** Creates an empty set that gets its stores from a factory. */
+    public ReplicaStores(StoreFactory factory, BooleanSupplier isExporting) {
+        this.factory = factory;
+        this.isExporting = isExporting;
+        this.staging = new StagingStores(factory, () -> disposal);
+    }
+
+    /** Creates a set that stays empty. */
+    public static ReplicaStores none() {
+        return new ReplicaStores(
+                (id, _) -> {
+                    throw new IllegalStateException("this group cannot have store " + id);
+                },
+                () -> false);
+    }
+
+    /** Sets how dropped and replaced stores are closed. Call before the apply thread starts. */
+    public void setDisposal(StoreDisposal newDisposal) {
+        disposal = newDisposal;
+    }
+
+    /** Sets whether collections stay in use despite damaged points. Call before any state is loaded or applied. */
+    public void setDamagePolicy(StoreDamage.Policy policy) {
+        damagePolicy = policy;
+    }
+
+    /** Returns whether damaged points are tolerated, because no peer could repair this replica. */
+    public boolean toleratesDamage() {
+        return damagePolicy.toleratesDamage();
+    }
+
+    /** Returns the forced compactions of this replica, which are not replicated. */
+    public CompactionRequests compactionRequests() {
+        return compactionRequests;
+    }
+
+    /** Returns the stores of the collections and the {@link StagingStores}, by ascending id. */
+    public Map<Integer, CollectionStore> byId() {
+        Map<Integer, CollectionStore> all = new TreeMap<>(staging.all());
+        collections.all().forEach(collection -> all.put(collection.id(), collection.store()));
+        return all;
+    }
+
+    /** Returns the collections that have a store, as of the last applied entry. */
+    @HotPath
+    public Catalog<Collection> collections() {
+        return collections;
+    }
+
+    /** Returns the stores of the migrations in progress. */
+    public StagingStores staging() {
+        return staging;
+    }
+
+    /** Returns whether a migration is copying points out of the stores. Apply thread only. */
+    public boolean isExporting() {
+        return isExporting.getAsBoolean();
+    }
+
+    /** Returns the number of live points in all collections. */
+    public long points() {
+        long points = 0;
+        for (Collection collection : collections.all()) {
+            points += collection.store().size();
+        }
+        return points;
+    }
+
+    /** Returns the replicated estimate of the storage used by all {@code Update} entries so far. */
+    public AtomicLong updatedBytes() {
+        return updatedBytes;
+    }
+
+    /** Creates, alters and discards stores to match a catalog revision. Readers see one step. */
+    public void update(CatalogEntry entry) {
+        Catalog<Collection> next = collections.apply(entry, this::createOrAlter);
+        publish(
+                next,
+                collections.all().stream()
+                        .filter(old -> next.byId(old.id()) == null)
+                        .toList());
+    }
+
+    private Collection createOrAlter(CollectionDefinition definition) {
+        Collection existing = collections.byId(definition.id());
+        List<Column> columns = WireConversions.columns(definition.schema());
+        if (existing != null && !existing.columns().equals(columns)) {
+            existing.store().setColumns(columns);
+        }
+        return new Collection(
+                definition, existing != null ? existing.store() : factory.create(definition.id(), columns));
+    }
+
+    /** Replaces all collections with those of a checkpoint or snapshot, and discards their previous stores. */
+    public void load(CatalogEntry saved, IntFunction<CollectionStore> storesById) {
+        publish(
+                collections.apply(saved, definition -> new Collection(definition, storesById.apply(definition.id()))),
+                collections.all());
+    }
+
+    /** Replaces a collection's store with one that holds the same points, and discards the old one. Call between entries. */
+    public void replace(Collection collection, CollectionStore store) {
+        publish(collections.with(new Collection(collection.definition(), store)), List.of(collection));
+    }
+
+    /** Discards all stores of a replica that is being deleted. */
+    public void discardAll() {
+        byId().values().forEach(disposal::discard);
+    }
+
+    private void publish(Catalog<Collection> next, List<Collection> discarded) {
+        discarded.forEach(collection -> disposal.beforeDiscard(collection.store()));
+        for (Collection collection : next.all()) {
+            collection.store().setDamagePolicy(damagePolicy);
+            collection.store().payloadIndex().define(collection.schema());
+        }
+        collections = next;
+        discarded.forEach(collection -> disposal.discard(collection.store()));
+    }
+}
