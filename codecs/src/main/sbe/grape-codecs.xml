@@ -896,6 +896,89 @@
         <data name="sealedShards" id="7" type="varDataEncoding" description="Covered shards that are sealed for migration, 2 bytes each; empty if a result contains counts"/>
         <data name="body" id="8" type="varDataEncoding" description="CBOR array with one result per stage"/>
     </sbe:message>
+    <sbe:message name="NamedUpsert" id="470" sinceVersion="5" description="An Upsert that checks the name of its collection">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
+        <field name="collectionId" id="7" type="int32" description="Collection id"/>
+        <field name="dimension" id="8" type="int32" description="Vector dimension"/>
+        <field name="knownIndex" id="14" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="groupId" id="16" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="isBulk" id="17" type="BooleanType" description="Whether the write is exempt from indexing back-pressure"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <group name="points" id="9" dimensionType="groupSizeEncoding" description="Points, in the same order as vectors">
+            <field name="id" id="10" type="pointId" description="Point id"/>
+            <field name="payloadLength" id="11" type="int32" description="Payload length in bytes; 0 if none"/>
+            <field name="expectedVersion" id="15" type="int64" description="Required version; -1 = must not exist; null = any"/>
+        </group>
+        <data name="vectors" id="12" type="varDataEncoding" description="dimension float32 values per point"/>
+        <data name="payloads" id="13" type="varDataEncoding" description="Concatenated payloads"/>
+    </sbe:message>
+    <sbe:message name="NamedDelete" id="471" sinceVersion="5" description="A Delete that checks the name of its collection">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
+        <field name="collectionId" id="7" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="10" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="groupId" id="12" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <group name="points" id="8" dimensionType="groupSizeEncoding" description="Points to delete">
+            <field name="id" id="9" type="pointId" description="Point id"/>
+            <field name="expectedVersion" id="11" type="int64" description="Required version; -1 = must not exist; null = any"/>
+        </group>
+    </sbe:message>
+    <sbe:message name="NamedGet" id="472" sinceVersion="5" description="A Get that checks the name of its collection, and selects payloads separately">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="collectionId" id="4" type="int32" description="Collection id"/>
+        <field name="consistency" id="5" type="Consistency" description="Consistency level"/>
+        <field name="withVectors" id="6" type="BooleanType" description="Whether to return the default vector, which must be the only one"/>
+        <field name="groupId" id="9" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <field name="withPayload" id="31" type="BooleanType" description="Whether to return payloads"/>
+        <group name="points" id="7" dimensionType="groupSizeEncoding" description="Points to read">
+            <field name="id" id="8" type="pointId" description="Point id"/>
+        </group>
+    </sbe:message>
+    <sbe:message name="NamedSearch" id="473" sinceVersion="5" description="A Search that checks the name of its collection, and can return payloads">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="collectionId" id="4" type="int32" description="Collection id"/>
+        <field name="k" id="5" type="int32" description="Maximum number of results, at least 1"/>
+        <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
+        <field name="groupId" id="8" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="exact" id="13" type="BooleanType" description="Whether to scan all points instead of using the graph"/>
+        <field name="ef" id="10" type="int32" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
+        <field name="scoreLimit" id="11" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
+        <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <field name="withPayload" id="31" type="BooleanType" description="Whether to return payloads"/>
+        <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
+    </sbe:message>
+    <sbe:message name="SearchHits" id="474" sinceVersion="5" description="The body of the QueryReply to NamedSearch">
+        <field name="points" id="1" type="int64" description="Number of the collection's points in the group"/>
+        <field name="scanned" id="2" type="int64" description="Number of points compared at full precision"/>
+        <field name="visited" id="3" type="int64" description="Number of points considered"/>
+        <field name="ef" id="4" type="int32" description="Candidate list size; 0 if the graph was not used"/>
+        <field name="exact" id="5" type="BooleanType" description="Whether the results are exact"/>
+        <group name="hits" id="6" dimensionType="groupSizeEncoding" description="Up to k results, nearest first">
+            <field name="id" id="7" type="pointId" description="Point id"/>
+            <field name="score" id="8" type="float" description="Similarity or distance, depending on the metric"/>
+            <field name="version" id="9" type="int64" description="Version of the point's last write"/>
+            <data name="payload" id="10" type="varDataEncoding" description="JSON object; empty if there is none or it was not requested"/>
+        </group>
+        <data name="metric" id="11" type="varStringEncoding" description="Metric of the scores, such as COSINE"/>
+        <data name="strategy" id="12" type="varStringEncoding" description="Access path, such as graph"/>
+    </sbe:message>
     <sbe:message name="SearchBatch" id="134" sinceVersion="3" description="Runs several searches at the same log position">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>

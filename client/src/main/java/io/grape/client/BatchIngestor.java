@@ -1,10 +1,17 @@
 package io.grape.client;
 
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.shards.ShardTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -55,7 +62,7 @@ public final class BatchIngestor implements AutoCloseable {
         void onFailed(long[] ids, int count, GrapeException error);
     }
 
-    private final GrapeClient client;
+    private final RequestRouter router;
     private final CollectionInfo collection;
     private final int batchPoints;
     private final int maxBatchesInFlight;
@@ -87,7 +94,7 @@ public final class BatchIngestor implements AutoCloseable {
                     "batchPoints and maxBatchesInFlight must be at least 1, but were " + batchPoints + " and "
                             + maxBatchesInFlight);
         }
-        this.client = client;
+        this.router = client.router();
         this.collection = collection;
         this.batchPoints = Math.min(batchPoints, client.maxBatchPoints());
         this.maxBatchesInFlight = maxBatchesInFlight;
@@ -110,11 +117,12 @@ public final class BatchIngestor implements AutoCloseable {
      */
     public void add(long id, float[] vector, byte @Nullable [] payload) {
         int payloadLength = payload == null ? 0 : payload.length;
-        PointBatch batch = batchFor(client.groupOf(collection, id));
+        ShardTable table = router.table();
+        PointBatch batch = batchFor(table.groupOf(table.shardOf(collection.id(), 0, id)));
         // The batch may already be full if an earlier attempt to submit it failed.
         if (batch.size() >= batchPoints
                 || !fitsInMessage(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
-            int maxBytes = Math.min(MessageLimits.MAX_ENTRY_BYTES, client.maxMessageLength());
+            int maxBytes = Math.min(MessageLimits.MAX_ENTRY_BYTES, router.core().maxMessageLength());
             if (PointBatch.encodedLength(1, collection.dimension(), payloadLength) > maxBytes) {
                 throw new GrapeException(
                         ErrorCode.PAYLOAD_TOO_LARGE,
@@ -141,14 +149,14 @@ public final class BatchIngestor implements AutoCloseable {
 
     private boolean fitsInMessage(int points, long payloadBytes) {
         return PointBatch.encodedLength(points, collection.dimension(), payloadBytes)
-                <= Math.min(MessageLimits.PART_BYTES, client.maxMessageLength());
+                <= Math.min(MessageLimits.PART_BYTES, router.core().maxMessageLength());
     }
 
     private void send(PointBatch batch) {
         if (batch.isEmpty()) {
             return;
         }
-        client.checkNotPollingThread();
+        router.checkNotPollingThread();
         acquirePermits(1);
         PendingBatch pending = freeList.poll();
         if (pending == null) {
@@ -157,7 +165,7 @@ public final class BatchIngestor implements AutoCloseable {
         pending.copyIds(batch);
         boolean isSubmitted = false;
         try {
-            client.submitUpsert(collection, batch, pending);
+            router.upsert(collection, batch, pending);
             isSubmitted = true;
         } finally {
             if (!isSubmitted) {
@@ -204,7 +212,7 @@ public final class BatchIngestor implements AutoCloseable {
             }
             try {
                 acknowledged.addAndGet(count);
-                listener.onAcknowledged(ids, count, ReplyDecoder.write(buffer, offset, positions));
+                listener.onAcknowledged(ids, count, ReplyDecoder.upsert(buffer, offset, positions));
             } finally {
                 release(this);
             }

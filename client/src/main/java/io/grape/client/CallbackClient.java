@@ -1,7 +1,19 @@
 package io.grape.client;
 
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.GetCallback;
+import io.grape.client.callback.SearchCallback;
+import io.grape.client.callback.SearchOptions;
+import io.grape.client.callback.WriteCallback;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.internal.routing.CallbackReply;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.routing.RequestValidator;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.Credential;
+import io.grape.client.session.RequestSlot;
 import io.grape.platform.HotPath;
 import java.util.Objects;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
@@ -16,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * invoked.
  *
  * <p>Otherwise, the callback receives exactly one outcome on the polling thread, even if the request times out or the
- * client is closed, unless it is {@linkplain Cancellable cancelled}.
+ * client is closed, unless it is {@linkplain io.grape.client.callback.Cancellable cancelled}.
  *
  * <p>In steady state, a successful request allocates nothing, however many Raft groups it involves. Errors, retries
  * during a shard migration, and batches or results larger than {@link io.grape.codecs.MessageLimits#PART_BYTES} do allocate.
@@ -28,18 +40,24 @@ public final class CallbackClient {
     /** Headroom for handlers whose request has completed but that have not yet returned to the pool. */
     private static final int EXTRA_POOLED_REPLIES = 64;
 
-    private final int maxInFlight;
+    private final int node;
     private final RequestRouter router;
     private final ManyToManyConcurrentArrayQueue<CallbackReply> freeList;
 
     CallbackClient(ClientCore core, long timeoutNs, @Nullable Credential credential) {
-        this.maxInFlight = core.maxInFlight();
+        this.node = RequestSlot.ANY_NODE;
         this.router = new RequestRouter(core, false, timeoutNs).withCredential(credential);
-        int count = maxInFlight + EXTRA_POOLED_REPLIES;
+        int count = core.maxInFlight() + EXTRA_POOLED_REPLIES;
         this.freeList = new ManyToManyConcurrentArrayQueue<>(count);
         for (int i = 0; i < count; i++) {
             freeList.offer(new CallbackReply(freeList));
         }
+    }
+
+    private CallbackClient(CallbackClient shared, int node) {
+        this.node = node;
+        this.router = shared.router;
+        this.freeList = shared.freeList;
     }
 
     /**
@@ -55,7 +73,8 @@ public final class CallbackClient {
     @HotPath
     public boolean upsert(CollectionInfo collection, PointBatch batch, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        return send(router.request().upsert(collection, batch), acquireReply().forWrite(callback));
+        CallbackReply reply = acquireReply().forWrite(callback);
+        return releaseUnless(router.upsert(collection, batch, reply), reply);
     }
 
     /**
@@ -69,14 +88,13 @@ public final class CallbackClient {
     @HotPath
     public boolean delete(CollectionInfo collection, long[] ids, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        return send(
-                router.request().delete(collection, null, ids, null),
-                acquireReply().forWrite(callback));
+        CallbackReply reply = acquireReply().forWrite(callback);
+        return releaseUnless(router.delete(collection, ids, null, reply), reply);
     }
 
     /**
      * Deletes points if they have the expected versions, and fails with {@code VERSION_MISMATCH} otherwise. Each Raft
-     * group evaluates its conditions independently; see {@link GrapeClient#deleteIf}.
+     * group evaluates its conditions independently, so the others may still delete their points.
      *
      * @param collection the target collection
      * @param ids at least one unsigned numeric id; copied
@@ -88,9 +106,8 @@ public final class CallbackClient {
     public boolean deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions, WriteCallback callback) {
         RequestValidator.checkExpectedVersions(ids, expectedVersions);
         Objects.requireNonNull(callback, "callback");
-        return send(
-                router.request().delete(collection, null, ids, expectedVersions),
-                acquireReply().forWrite(callback));
+        CallbackReply reply = acquireReply().forWrite(callback);
+        return releaseUnless(router.delete(collection, ids, expectedVersions, reply), reply);
     }
 
     /**
@@ -130,14 +147,14 @@ public final class CallbackClient {
             SearchCallback callback) {
         Objects.requireNonNull(callback, "callback");
         ClientRequest request = router.request().search(collection, query, k, options);
-        return send(request.withConsistency(consistency), acquireReply().forSearch(callback));
+        return send(request.readAt(consistency, node), acquireReply().forSearch(callback));
     }
 
     /**
      * Retrieves points by id.
      *
      * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
+     * @param ids 1 to {@link GrapeClient#maxBatchPoints()} unsigned numeric ids; copied
      * @param withVectors whether to include vectors and payloads
      * @param consistency consistency level of the read
      * @param callback receives the outcome
@@ -147,25 +164,24 @@ public final class CallbackClient {
     public boolean get(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency, GetCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        ClientRequest request = router.request().get(collection, null, ids, withVectors);
-        return send(request.withConsistency(consistency), acquireReply().forGet(callback));
+        RequestValidator.checkIds(ids);
+        RequestValidator.checkPointCount(ids.length, router.maxPoints());
+        ClientRequest request = router.request().get(collection, ids, withVectors);
+        return send(request.readAt(consistency, node), acquireReply().forGet(callback));
     }
 
-    /**
-     * Returns the callback API for batch searches and change feeds on a single Raft group. Reuse the
-     * returned object, because it pools its reply cursors.
-     *
-     * @param collection the target collection
-     * @param groupId one of {@link GrapeClient#groupIds}
-     * @return a new view of the collection in that group
-     */
-    public GroupCallbacks group(CollectionInfo collection, int groupId) {
-        return new GroupCallbacks(router, collection, groupId, maxInFlight);
+    /** Returns a view that sends its reads to one node, and never redirects them; see {@link CollectionClient#onNode}. */
+    public CallbackClient onNode(int nodeId) {
+        return new CallbackClient(this, nodeId);
     }
 
     @HotPath
     private boolean send(ClientRequest request, CallbackReply reply) {
-        boolean isSent = router.send(request, reply);
+        return releaseUnless(router.send(request, reply), reply);
+    }
+
+    @HotPath
+    private static boolean releaseUnless(boolean isSent, CallbackReply reply) {
         if (!isSent) {
             reply.release();
         }

@@ -1,5 +1,13 @@
 package io.grape.client;
 
+import io.grape.client.bulk.EncodedRow;
+import io.grape.client.collection.Position;
+import io.grape.client.feed.Change;
+import io.grape.client.feed.ChangesPage;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.routing.Splitter;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
@@ -11,11 +19,19 @@ import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.NamedDeleteDecoder;
+import io.grape.codecs.sbe.NamedUpsertDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.query.Hit;
+import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import java.nio.ByteBuffer;
@@ -24,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -53,16 +70,14 @@ public final class ChangeFeed {
     private static final long MIN_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final GrapeClient client;
     private final RequestRouter router;
     private Position next;
 
-    ChangeFeed(GrapeClient client, RequestRouter router, Position from) {
+    ChangeFeed(RequestRouter router, Position from) {
         if (from.index() < 1) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "log index must be at least 1, but was " + from.index());
         }
-        this.client = client;
         this.router = router;
         this.next = from;
     }
@@ -81,11 +96,11 @@ public final class ChangeFeed {
      *     collections to resynchronize, then start a new feed from the scroll's position
      */
     public List<Change> poll(Duration timeout) {
-        client.checkNotPollingThread();
+        router.checkNotPollingThread();
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         long backoffNs = MIN_BACKOFF_NS;
         while (true) {
-            ChangesPage page = GrapeClient.await(readAsync(next));
+            ChangesPage page = FutureReply.await(readAsync(next));
             next = page.next();
             if (!page.changes().isEmpty()) {
                 return page.changes();
@@ -109,11 +124,11 @@ public final class ChangeFeed {
      *     {@code from}
      */
     public CompletableFuture<ChangesPage> readAsync(Position from) {
-        ClientRequest request = router.request().readChanges(from.groupId(), from.index());
+        ClientRequest request = router.request().readChanges(from, PAGE_BYTES);
         return router.call(request, (buffer, offset, positions) -> decodePage(buffer, offset));
     }
 
-    private static ChangesPage decodePage(DirectBuffer buffer, int offset) {
+    private ChangesPage decodePage(DirectBuffer buffer, int offset) {
         ChangesReplyDecoder reply =
                 new ChangesReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         ChangesReplyDecoder.ChangesDecoder entries = reply.changes();
@@ -128,11 +143,42 @@ public final class ChangeFeed {
         int frameOffset = reply.limit() + ChangesReplyDecoder.framesHeaderLength();
         List<Change> changes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            changes.add(decodeChange(buffer, frameOffset, new Position(reply.groupId(), indices[i])));
+            Change change = decodeChange(buffer, frameOffset, new Position(reply.groupId(), indices[i]));
+            changes.add(
+                    isFromCollectionApi(new MessageHeaderDecoder().wrap(buffer, frameOffset))
+                            ? asUpdate(change)
+                            : change);
             frameOffset += lengths[i];
         }
         return new ChangesPage(
                 changes, new Position(reply.groupId(), reply.nextIndex()), reply.nextIndex() > reply.index());
+    }
+
+    /** A node presents a named write under its plain template, which consumers of release 0.2.0 can decode. */
+    private static boolean isFromCollectionApi(MessageHeaderDecoder header) {
+        return switch (header.templateId()) {
+            case UpsertDecoder.TEMPLATE_ID -> header.blockLength() == NamedUpsertDecoder.BLOCK_LENGTH;
+            case DeleteDecoder.TEMPLATE_ID -> header.blockLength() == NamedDeleteDecoder.BLOCK_LENGTH;
+            default -> false;
+        };
+    }
+
+    /** Returns the change that the same write would have made as an {@code Update}. */
+    private Change asUpdate(Change plain) {
+        List<PointId> ids = plain.points().stream().map(Hit::id).toList();
+        Update operation = plain.kind() == Change.Kind.DELETED
+                ? Update.delete(Selector.ids(ids))
+                : Update.upsert(plain.points().stream()
+                        .map(hit -> new Point(hit.id(), hit.vectors(), hit.payload()))
+                        .toList());
+        BitSet shards = new BitSet();
+        new Splitter(router, false).byOwner(plain.collectionId(), ids).forEach(slice -> shards.or(slice.shards()));
+        Change.Batch batch = new Change.Batch(List.of(operation), shards);
+        return new Change(plain.position(), Change.Kind.UPDATED, plain.collectionId(), "", List.of(), null, batch);
+    }
+
+    private static Hit idOnly(PointId id) {
+        return new Hit(id, 0, 1, Payloads.empty(), Map.of(), null);
     }
 
     private static Change decodeChange(DirectBuffer buffer, int frameOffset, Position position) {
@@ -146,9 +192,9 @@ public final class ChangeFeed {
             case DeleteDecoder.TEMPLATE_ID -> {
                 DeleteDecoder delete = new DeleteDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 int collectionId = delete.collectionId();
-                List<StoredPoint> points = new ArrayList<>();
+                List<Hit> points = new ArrayList<>();
                 for (DeleteDecoder.PointsDecoder point : delete.points()) {
-                    points.add(new StoredPoint(point.id().high(), point.id().low(), StoredPoint.ABSENT, null, null));
+                    points.add(idOnly(new PointId(point.id().high(), point.id().low())));
                 }
                 yield new Change(position, Change.Kind.DELETED, collectionId, "", points);
             }
@@ -198,8 +244,8 @@ public final class ChangeFeed {
     private static Change decodeImport(ImportRowsDecoder request, Position position) {
         byte[] rows = new byte[request.rowsLength()];
         request.getRows(rows, 0, rows.length);
-        List<StoredPoint> points = EncodedRow.split(ByteBuffer.wrap(rows)).stream()
-                .map(row -> new StoredPoint(row.id().high(), row.id().low(), StoredPoint.ABSENT, null, null))
+        List<Hit> points = EncodedRow.split(ByteBuffer.wrap(rows)).stream()
+                .map(row -> idOnly(row.id()))
                 .toList();
         return new Change(position, Change.Kind.RESTORED, request.collectionId(), "", points);
     }
@@ -234,19 +280,18 @@ public final class ChangeFeed {
         }
         int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
         int payloadOffset = vectorsOffset + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
-        List<StoredPoint> points = new ArrayList<>(count);
+        List<Hit> points = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             float[] vector = new float[dimension];
             for (int j = 0; j < dimension; j++) {
                 vector[j] = buffer.getFloat(vectorsOffset + (i * dimension + j) * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
             }
-            byte[] payload = null;
-            if (payloadLengths[i] > 0) {
-                payload = new byte[payloadLengths[i]];
-                buffer.getBytes(payloadOffset, payload);
-                payloadOffset += payloadLengths[i];
-            }
-            points.add(new StoredPoint(idsHigh[i], idsLow[i], versions[i], vector, payload));
+            byte[] payload = new byte[payloadLengths[i]];
+            buffer.getBytes(payloadOffset, payload);
+            payloadOffset += payload.length;
+            Map<String, Vector> vectors = Map.of(Vector.DEFAULT_NAME, Vector.dense(vector));
+            points.add(
+                    new Hit(new PointId(idsHigh[i], idsLow[i]), versions[i], 1, Payloads.lazy(payload), vectors, null));
         }
         return new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
     }

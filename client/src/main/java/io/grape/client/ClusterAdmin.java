@@ -1,5 +1,11 @@
 package io.grape.client;
 
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.status.StatusCollector;
 import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -19,17 +25,15 @@ public final class ClusterAdmin {
     private static final int NO_NODE = -1;
     private static final int NO_GROUP = 0;
 
-    private final GrapeClient client;
     private final RequestRouter router;
 
-    ClusterAdmin(GrapeClient client, RequestRouter router) {
-        this.client = client;
+    ClusterAdmin(RequestRouter router) {
         this.router = router;
     }
 
     /** Returns a view whose requests have this time limit instead of {@link ClientConfig#requestTimeout()}. */
     public ClusterAdmin withTimeout(Duration timeout) {
-        return new ClusterAdmin(client, router.withTimeout(timeout.toNanos()));
+        return new ClusterAdmin(router.withTimeout(timeout.toNanos()));
     }
 
     /**
@@ -39,11 +43,11 @@ public final class ClusterAdmin {
      * @throws GrapeException with {@code FORBIDDEN} if the key is limited to some collections
      */
     public ClusterStatus status() {
-        client.checkNotPollingThread();
-        return ClusterStatus.collect(
-                client.memberEndpoints(),
+        router.checkNotPollingThread();
+        return StatusCollector.collect(
+                router.core().memberEndpoints(),
                 router.table(),
-                (nodeId, groupId) -> new NodeClient(client, router, nodeId).statusAsync(groupId));
+                (nodeId, groupId) -> new NodeClient(router, nodeId).statusAsync(groupId));
     }
 
     /**
@@ -51,9 +55,8 @@ public final class ClusterAdmin {
      * applied its assignment, which follows the activation of feature version 3.
      */
     public Optional<String> clusterUid() {
-        client.checkNotPollingThread();
         ClientRequest request = router.request().status(RequestRouter.METADATA_GROUP);
-        return GrapeClient.await(router.call(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::clusterUid));
+        return router.await(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::clusterUid);
     }
 
     /**
@@ -69,9 +72,7 @@ public final class ClusterAdmin {
      *     {@code UNSUPPORTED_VERSION} if the cluster has activated a higher feature version
      */
     public String join(String endpoint, String zone, double weight, int featureVersion) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(router.call(
-                router.request().joinCluster(endpoint, zone, weight, featureVersion), ReplyDecoder::joined));
+        return router.await(router.request().joinCluster(endpoint, zone, weight, featureVersion), ReplyDecoder::joined);
     }
 
     /**
@@ -116,8 +117,7 @@ public final class ClusterAdmin {
 
     /** Returns the current and desired replica placement, as reported by the metadata group's leader. */
     public ReplicaPlacement placement() {
-        client.checkNotPollingThread();
-        return GrapeClient.await(router.call(router.request().placementQuery(), ReplyDecoder::placement));
+        return router.await(router.request().placementQuery(), ReplyDecoder::placement);
     }
 
     /**
@@ -165,7 +165,6 @@ public final class ClusterAdmin {
     }
 
     private void execute(ClientRequest request) {
-        client.checkNotPollingThread();
-        GrapeClient.await(router.call(request, ReplyDecoder::write));
+        router.await(request, ReplyDecoder::write);
     }
 }

@@ -1,5 +1,19 @@
 package io.grape.client;
 
+import io.grape.client.admin.CompactionResult;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.CountResult;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.ScrollPage;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.call.CollectionBinding;
+import io.grape.client.internal.call.CompactionCall;
+import io.grape.client.internal.call.QueryCall;
+import io.grape.client.internal.call.ReadOptions;
+import io.grape.client.internal.query.Coordinator;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
@@ -20,6 +34,8 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.stage.Stage;
+import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.time.Duration;
 import java.util.List;
@@ -29,12 +45,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations on one collection: query, count, scroll, batch search, rename, and access to points by UUID.
+ * Reads and writes the points of one collection, and changes its schema.
+ *
+ * <p>Simple searches, retrievals, upserts and deletes are sent as compact messages. That affects only their speed.
  *
  * <p>The threading, timeout, cancellation and error rules of {@link GrapeClient} apply.
  *
@@ -45,27 +62,17 @@ public final class CollectionClient {
     private final GrapeClient client;
     private final RequestRouter router;
     private final CollectionBinding binding;
-    private final Consistency readConsistency;
-    private final @Nullable LongConsumer heapListener;
+    private final ReadOptions options;
 
-    CollectionClient(GrapeClient client, RequestRouter router, CollectionBinding binding) {
+    CollectionClient(GrapeClient client, RequestRouter router, CollectionBinding binding, ReadOptions options) {
         this.client = client;
         this.router = router;
         this.binding = binding;
-        this.readConsistency = Consistency.LINEARIZABLE;
-        this.heapListener = null;
+        this.options = options;
     }
 
-    private CollectionClient(
-            CollectionClient shared,
-            RequestRouter router,
-            Consistency readConsistency,
-            @Nullable LongConsumer heapListener) {
-        this.client = shared.client;
-        this.router = router;
-        this.binding = shared.binding;
-        this.readConsistency = readConsistency;
-        this.heapListener = heapListener;
+    private CollectionClient with(ReadOptions changed) {
+        return new CollectionClient(client, router, binding, changed);
     }
 
     /** Returns the collection as last looked up, without a request; see {@link #describe}. */
@@ -80,7 +87,17 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withConsistency(Consistency level) {
-        return new CollectionClient(this, router, Objects.requireNonNull(level, "level"), heapListener);
+        return with(new ReadOptions(Objects.requireNonNull(level, "level"), options.node(), options.heapListener()));
+    }
+
+    /**
+     * Returns a view that reads one node's replicas with {@link Consistency#LOCAL}, for example to compare replicas. Its
+     * reads are never redirected, so they fail if the node is unreachable or lacks a group that they need.
+     *
+     * @param nodeId one of {@link GrapeClient#memberIds}
+     */
+    public CollectionClient onNode(int nodeId) {
+        return with(new ReadOptions(Consistency.LOCAL, nodeId, options.heapListener()));
     }
 
     /**
@@ -94,7 +111,7 @@ public final class CollectionClient {
             throw ModelException.invalid("timeout is " + timeout + ", but must be positive");
         }
         long timeoutNs = Math.min(TimeUnit.NANOSECONDS.convert(timeout), Long.MAX_VALUE / 2);
-        return new CollectionClient(this, router.withTimeout(timeoutNs), readConsistency, heapListener);
+        return new CollectionClient(client, router.withTimeout(timeoutNs), binding, options);
     }
 
     /**
@@ -104,7 +121,7 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withHeapListener(LongConsumer listener) {
-        return new CollectionClient(this, router, readConsistency, listener);
+        return with(new ReadOptions(options.consistency(), options.node(), listener));
     }
 
     /**
@@ -122,7 +139,7 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #query(QueryRequest)}. */
     public CompletableFuture<QueryResult> queryAsync(QueryRequest request) {
-        return readAsync(() -> query(request));
+        return readAsync(Coordinator.onlyStage(request), call -> call.query(request));
     }
 
     /**
@@ -138,7 +155,7 @@ public final class CollectionClient {
     /** Asynchronous version of {@link #queryBatch(List)}. */
     public CompletableFuture<List<QueryResult>> queryBatchAsync(List<QueryRequest> requests) {
         List<QueryRequest> copy = List.copyOf(requests);
-        return readAsync(() -> queryBatch(copy));
+        return readAsync(null, call -> call.queryBatch(copy));
     }
 
     /**
@@ -153,7 +170,7 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #queryGroups(GroupsRequest)}. */
     public CompletableFuture<List<HitGroup>> queryGroupsAsync(GroupsRequest request) {
-        return readAsync(() -> queryGroups(request));
+        return readAsync(null, call -> call.coordinator().groups(request));
     }
 
     /**
@@ -168,7 +185,8 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #retrieve(RetrieveRequest)}. */
     public CompletableFuture<List<Hit>> retrieveAsync(RetrieveRequest request) {
-        return readAsync(() -> retrieve(request));
+        return readAsync(
+                Coordinator.onlyStage(request), call -> call.coordinator().retrieve(request));
     }
 
     /**
@@ -184,7 +202,7 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #scroll(ScrollRequest)}. */
     public CompletableFuture<ScrollPage> scrollAsync(ScrollRequest request) {
-        return readAsync(() -> scroll(request));
+        return readAsync(null, call -> call.scroll(request));
     }
 
     /**
@@ -222,7 +240,7 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #count(Filter)}. */
     public CompletableFuture<CountResult> countAsync(Filter filter) {
-        return readAsync(() -> count(filter));
+        return readAsync(null, call -> call.count(filter));
     }
 
     /**
@@ -234,6 +252,11 @@ public final class CollectionClient {
      */
     public long indexedPoints(String path) {
         return read(call -> call.coordinator().indexedPoints(path));
+    }
+
+    /** Asynchronous version of {@link #indexedPoints(String)}. */
+    public CompletableFuture<Long> indexedPointsAsync(String path) {
+        return readAsync(null, call -> call.coordinator().indexedPoints(path));
     }
 
     /**
@@ -249,7 +272,7 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #facet(FacetRequest)}. */
     public CompletableFuture<List<FacetCount>> facetAsync(FacetRequest request) {
-        return readAsync(() -> facet(request));
+        return readAsync(null, call -> call.coordinator().facet(request));
     }
 
     /**
@@ -264,142 +287,15 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #matrix(MatrixRequest)}. */
     public CompletableFuture<DistanceMatrix> matrixAsync(MatrixRequest request) {
-        return readAsync(() -> matrix(request));
+        return readAsync(null, call -> call.coordinator().matrix(request));
     }
 
     private <T> T read(Function<QueryCall, T> operation) {
-        client.checkNotPollingThread();
-        long deadlineNs = System.nanoTime() + router.timeoutNs();
-        return binding.read(
-                collection -> operation.apply(new QueryCall(
-                        client, router, collection, binding.nameHash(), readConsistency, deadlineNs, heapListener)),
-                deadlineNs);
+        return binding.read(router, options, operation);
     }
 
-    private <T> CompletableFuture<T> readAsync(Supplier<T> read) {
-        return client.asyncReads().start(read, router.timeoutNs());
-    }
-
-    /**
-     * Runs several exact or approximate searches in one request.
-     *
-     * @param queries vectors with the collection's dimension; copied
-     * @param k maximum number of hits per query
-     * @param exact whether to search exhaustively instead of using the graph index
-     * @param consistency consistency level of the read
-     * @return one result per query, in query order
-     * @see #searchBatch(float[][], int, SearchOptions, Consistency)
-     */
-    public List<SearchResult> searchBatch(float[][] queries, int k, boolean exact, Consistency consistency) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(searchBatchAsync(queries, k, exact, consistency));
-    }
-
-    /**
-     * Runs several searches in one request, using {@link SearchOptions#DEFAULT}.
-     *
-     * @param queries vectors with the collection's dimension; copied
-     * @param k maximum number of hits per query
-     * @param consistency consistency level of the read
-     * @return one result per query, in query order
-     * @see #searchBatch(float[][], int, SearchOptions, Consistency)
-     */
-    public List<SearchResult> searchBatch(float[][] queries, int k, Consistency consistency) {
-        return searchBatch(queries, k, false, consistency);
-    }
-
-    /**
-     * Finds the {@code k} nearest points to each of several queries in one request. Each Raft group evaluates all of
-     * the queries at the same log position.
-     *
-     * @param queries vectors with the collection's dimension; copied
-     * @param k maximum number of hits per query
-     * @param options search options, applied to every query
-     * @param consistency consistency level of the read
-     * @return one result per query, in query order
-     * @throws GrapeException with {@code DIMENSION_MISMATCH} or {@code INVALID_K} if an argument is invalid
-     */
-    public List<SearchResult> searchBatch(float[][] queries, int k, SearchOptions options, Consistency consistency) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(searchBatchAsync(queries, k, options, consistency));
-    }
-
-    /**
-     * Asynchronous version of {@link #searchBatch(float[][], int, boolean, Consistency)}.
-     *
-     * @param queries vectors with the collection's dimension; copied
-     * @param k maximum number of hits per query
-     * @param exact whether to search exhaustively instead of using the graph index
-     * @param consistency consistency level of the read
-     * @return a future for the results, in query order
-     */
-    public CompletableFuture<List<SearchResult>> searchBatchAsync(
-            float[][] queries, int k, boolean exact, Consistency consistency) {
-        return searchBatchAsync(queries, k, exact ? SearchOptions.EXACT : SearchOptions.DEFAULT, consistency);
-    }
-
-    /**
-     * Asynchronous version of {@link #searchBatch(float[][], int, SearchOptions, Consistency)}.
-     *
-     * @param queries vectors with the collection's dimension; copied
-     * @param k maximum number of hits per query
-     * @param options search options, applied to every query
-     * @param consistency consistency level of the read
-     * @return a future for the results, in query order
-     */
-    public CompletableFuture<List<SearchResult>> searchBatchAsync(
-            float[][] queries, int k, SearchOptions options, Consistency consistency) {
-        ClientRequest request = router.request().searchBatch(binding.resolve(), queries, k, options);
-        return router.call(request.withConsistency(consistency), ReplyDecoder::searchBatch);
-    }
-
-    /**
-     * Retrieves points by numeric id or UUID.
-     *
-     * @param ids at least one id
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of the read
-     * @return one entry per id, in request order, including entries for points that do not exist
-     */
-    public GetResult get(PointIds ids, boolean withVectors, Consistency consistency) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(getAsync(ids, withVectors, consistency));
-    }
-
-    /**
-     * Asynchronous version of {@link #get}.
-     *
-     * @param ids at least one id
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of the read
-     * @return a future for the points, in request order
-     */
-    public CompletableFuture<GetResult> getAsync(PointIds ids, boolean withVectors, Consistency consistency) {
-        ClientRequest request = router.request().get(binding.resolve(), ids.high(), ids.low(), withVectors);
-        return router.call(request.withConsistency(consistency), ReplyDecoder::get);
-    }
-
-    /**
-     * Deletes points by numeric id or UUID. Ids that do not exist are ignored. The write is atomic within each Raft
-     * group, but not across groups.
-     *
-     * @param ids at least one id
-     * @return the result of the committed write
-     */
-    public WriteResult delete(PointIds ids) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(deleteAsync(ids));
-    }
-
-    /**
-     * Asynchronous version of {@link #delete}.
-     *
-     * @param ids at least one id
-     * @return a future that completes when the write is committed
-     */
-    public CompletableFuture<WriteResult> deleteAsync(PointIds ids) {
-        return router.call(
-                router.request().delete(binding.resolve(), ids.high(), ids.low(), null), ReplyDecoder::write);
+    private <T> CompletableFuture<T> readAsync(@Nullable Stage onlyStage, Function<QueryCall, T> operation) {
+        return binding.readAsync(router, options, client.asyncReads(), onlyStage, operation);
     }
 
     /**
@@ -484,22 +380,37 @@ public final class CollectionClient {
     }
 
     /** Inserts points, or replaces them whole; see {@link #update(List)}. */
-    public UpdateResult upsert(Point... points) {
+    public WriteResult upsert(Point... points) {
         return upsert(List.of(points));
     }
 
     /** Inserts points, or replaces them whole; see {@link #update(List)}. */
-    public UpdateResult upsert(List<Point> points) {
+    public WriteResult upsert(List<Point> points) {
         return update(Update.upsert(points));
     }
 
     /** Asynchronous version of {@link #upsert(List)}; see {@link #updateAsync}. */
-    public CompletableFuture<UpdateResult> upsertAsync(List<Point> points) {
+    public CompletableFuture<WriteResult> upsertAsync(List<Point> points) {
         return updateAsync(List.of(Update.upsert(points)));
     }
 
+    /** Deletes points by numeric id. Ids that do not exist are ignored; see {@link #update(List)}. */
+    public WriteResult delete(long... ids) {
+        return delete(Selector.ids(ids));
+    }
+
+    /** Deletes points by id or by filter; see {@link #update(List)}. */
+    public WriteResult delete(Selector points) {
+        return update(Update.delete(points));
+    }
+
+    /** Asynchronous version of {@link #delete(Selector)}; see {@link #updateAsync}. */
+    public CompletableFuture<WriteResult> deleteAsync(Selector points) {
+        return updateAsync(List.of(Update.delete(points)));
+    }
+
     /** Applies write operations in order; see {@link #update(List)}. */
-    public UpdateResult update(Update... operations) {
+    public WriteResult update(Update... operations) {
         return update(List.of(operations));
     }
 
@@ -511,19 +422,19 @@ public final class CollectionClient {
      *
      * @param operations any number of operations on any number of points
      * @return the totals of all operations
-     * @throws UpdateException if a part fails; it reports the outcome of every part
+     * @throws io.grape.client.collection.UpdateException if a part fails; it reports the outcome of every part
      * @throws GrapeException of another class if an operation is invalid, in which case nothing was sent
      */
-    public UpdateResult update(List<? extends Update> operations) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(updateAsync(operations));
+    public WriteResult update(List<? extends Update> operations) {
+        router.checkNotPollingThread();
+        return FutureReply.await(updateAsync(operations));
     }
 
     /**
      * Asynchronous version of {@link #update(List)}. Concurrent updates are not ordered. Do not modify the vectors or
      * payloads before the future completes. Cancelling it does not undo the parts that were sent.
      */
-    public CompletableFuture<UpdateResult> updateAsync(List<? extends Update> operations) {
+    public CompletableFuture<WriteResult> updateAsync(List<? extends Update> operations) {
         return binding.update(router, List.copyOf(operations));
     }
 }

@@ -1,24 +1,28 @@
 package io.grape.client;
 
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Position;
+import io.grape.client.internal.call.AsyncReads;
+import io.grape.client.internal.call.CatalogClient;
+import io.grape.client.internal.call.CollectionBinding;
+import io.grape.client.internal.call.ReadOptions;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.Credential;
-import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
-import io.grape.shards.ShardTable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /**
  * A thread-safe client for a Grape cluster. It owns a polling thread and network resources, so create one, share it,
@@ -26,11 +30,10 @@ import java.util.concurrent.ExecutionException;
  *
  * <pre>{@code
  * try (GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:9410"))) {
- *     CollectionInfo films = client.createCollection("films", 3, Metric.COSINE);
- *     client.upsert(films, new PointBatch(3).add(1, new float[] {0.9f, 0.1f, 0f}));
+ *     CollectionClient films = client.on(client.createCollection("films", 3, Metric.COSINE));
+ *     films.upsert(Point.of(1, new float[] {0.9f, 0.1f, 0f}, Map.of("title", "Alien")));
  *
- *     float[] query = {1f, 0f, 0.1f};
- *     for (SearchHit hit : client.search(films, query, 5, Consistency.LINEARIZABLE).hits()) {
+ *     for (Hit hit : films.query(nearest(1f, 0f, 0.1f).limit(5))) {
  *         System.out.println(hit.id() + " " + hit.score());
  *     }
  * }
@@ -69,12 +72,12 @@ public final class GrapeClient implements AutoCloseable {
     private final RequestRouter router;
     private final AsyncReads asyncReads;
 
-    private GrapeClient(ClientCore core, long clientId, RequestRouter router) {
-        this.core = core;
+    GrapeClient(long clientId, RequestRouter router) {
+        this.core = router.core();
         this.clientId = clientId;
         this.router = router;
         this.asyncReads = new AsyncReads(core);
-        this.catalog = new CatalogClient(this, router, router.timeoutNs());
+        this.catalog = new CatalogClient(router);
     }
 
     /**
@@ -105,22 +108,8 @@ public final class GrapeClient implements AutoCloseable {
         long clientId = config.clientId() != 0 ? config.clientId() : randomClientId(random);
         ClientCore core = Connector.open(config, clientId, random, isShared);
         core.setBulkLoad(config.bulkLoad());
-        return over(core, clientId, config.requestTimeout());
-    }
-
-    /**
-     * Creates a client on a session layer with its own network and clock, as the simulator does. Applications use
-     * {@link #connect}.
-     *
-     * @param core the session layer, which is closed with the client
-     * @param clientId the client id in the core's configuration
-     * @param requestTimeout time limit of each request
-     * @return a client that can send requests once the core has a shard table
-     */
-    public static GrapeClient over(ClientCore core, long clientId, Duration requestTimeout) {
-        RequestRouter router = new RequestRouter(core, true, requestTimeout.toNanos());
-        core.resplitter(router::resplit);
-        return new GrapeClient(core, clientId, router);
+        return new GrapeClient(
+                clientId, new RequestRouter(core, true, config.requestTimeout().toNanos()));
     }
 
     /**
@@ -131,7 +120,7 @@ public final class GrapeClient implements AutoCloseable {
      * holds no resources. Closing it closes the shared client.
      */
     public GrapeClient withCredentials(byte[] apiKey) {
-        return new GrapeClient(core, clientId, router.withCredential(new Credential(apiKey, core.maxInFlight())));
+        return new GrapeClient(clientId, router.withCredential(new Credential(apiKey, core.maxInFlight())));
     }
 
     private static long randomClientId(SecureRandom random) {
@@ -225,204 +214,14 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Inserts points, replacing any that have the same ids.
-     *
-     * <p>The batch is split by size, as {@link PointBatch} describes, and among the Raft groups that own its points.
-     * Each part is atomic, but the batch as a whole
-     * is not: if one group rejects its part, the others may still commit theirs. For bulk loads, see
-     * {@link BatchIngestor}.
-     *
-     * @param collection the target collection
-     * @param batch the points to write; may be reused as soon as this method returns
-     * @return the result of the committed write
-     * @throws GrapeException with {@code EMPTY_BATCH}, {@code DIMENSION_MISMATCH} or {@code BATCH_TOO_LARGE} if the
-     *     batch is invalid, {@code VERSION_MISMATCH} if a {@linkplain PointBatch#ifVersion condition} fails, or
-     *     another code if the cluster rejects the write
-     */
-    public WriteResult upsert(CollectionInfo collection, PointBatch batch) {
-        checkNotPollingThread();
-        return await(upsertAsync(collection, batch));
-    }
-
-    /**
-     * Asynchronous version of {@link #upsert}.
-     *
-     * <p>Writes are sent in submission order, but retries can reorder them. If the order of two writes matters, wait
-     * for the first to complete before submitting the second.
-     *
-     * @param collection the target collection
-     * @param batch the points to write; may be reused as soon as this method returns
-     * @return a future that completes when the write is committed
-     */
-    public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, PointBatch batch) {
-        return router.call(router.request().upsert(collection, batch), ReplyDecoder::write);
-    }
-
-    void submitUpsert(CollectionInfo collection, PointBatch batch, ReplyHandler reply) {
-        router.send(router.request().upsert(collection, batch), reply);
-    }
-
-    /**
-     * Deletes points. Ids that do not exist are ignored. The write is atomic within each Raft group, but not across
-     * groups.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @return the result of the committed write
-     * @throws GrapeException with {@code EMPTY_BATCH} if there are no ids
-     * @see CollectionClient#delete
-     */
-    public WriteResult delete(CollectionInfo collection, long... ids) {
-        checkNotPollingThread();
-        return await(deleteAsync(collection, ids));
-    }
-
-    /**
-     * Asynchronous version of {@link #delete}.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @return a future that completes when the write is committed
-     */
-    public CompletableFuture<WriteResult> deleteAsync(CollectionInfo collection, long... ids) {
-        return router.call(router.request().delete(collection, null, ids, null), ReplyDecoder::write);
-    }
-
-    /**
-     * Asynchronous version of {@link #deleteIf}.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @param expectedVersions for each id, the version returned by a read, or {@link PointBatch#ANY_VERSION}
-     * @return a future that completes when the write is committed, or fails with {@code VERSION_MISMATCH}
-     */
-    public CompletableFuture<WriteResult> deleteIfAsync(
-            CollectionInfo collection, long[] ids, long[] expectedVersions) {
-        RequestValidator.checkExpectedVersions(ids, expectedVersions);
-        return router.call(router.request().delete(collection, null, ids, expectedVersions), ReplyDecoder::write);
-    }
-
-    /**
-     * Deletes points if they have the expected versions.
-     *
-     * <p>Each Raft group evaluates its conditions independently. A group that finds a mismatch deletes nothing, but
-     * other groups may still delete their points.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @param expectedVersions for each id, the version returned by a read, or {@link PointBatch#ANY_VERSION}
-     * @return the result of the committed write
-     * @throws GrapeException with {@code VERSION_MISMATCH} if a point has a different version
-     */
-    public WriteResult deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions) {
-        checkNotPollingThread();
-        return await(deleteIfAsync(collection, ids, expectedVersions));
-    }
-
-    /**
-     * Returns the {@code k} points nearest to {@code query}, using {@link SearchOptions#DEFAULT}.
-     *
-     * @param collection the target collection
-     * @param query vector with the collection's dimension; copied
-     * @param k maximum number of hits, from 1 to the server's limit
-     * @param consistency consistency level of the read
-     * @return up to {@code k} hits, best first
-     * @see #search(CollectionInfo, float[], int, Consistency, SearchOptions)
-     */
-    public SearchResult search(CollectionInfo collection, float[] query, int k, Consistency consistency) {
-        return search(collection, query, k, consistency, SearchOptions.DEFAULT);
-    }
-
-    /**
-     * Returns the {@code k} points nearest to {@code query}.
-     *
-     * <p>The search is approximate if the collection has a graph index, unless the options request an
-     * {@linkplain SearchOptions#exact() exact} search. {@link SearchResult#exact()} reports which was performed.
-     *
-     * @param collection the target collection
-     * @param query vector with the collection's dimension; copied
-     * @param k maximum number of hits, from 1 to the server's limit
-     * @param consistency consistency level of the read
-     * @param options accuracy settings
-     * @return up to {@code k} hits, best first
-     * @throws GrapeException with {@code DIMENSION_MISMATCH}, {@code INVALID_K} or {@code INVALID_EF}
-     *     if an argument is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been
-     *     dropped
-     */
-    public SearchResult search(
-            CollectionInfo collection, float[] query, int k, Consistency consistency, SearchOptions options) {
-        checkNotPollingThread();
-        return await(searchAsync(collection, query, k, consistency, options));
-    }
-
-    /**
-     * Asynchronous version of {@link #search(CollectionInfo, float[], int, Consistency)}.
-     *
-     * @param collection the target collection
-     * @param query vector with the collection's dimension; copied
-     * @param k maximum number of hits, from 1 to the server's limit
-     * @param consistency consistency level of the read
-     * @return a future for up to {@code k} hits, best first
-     */
-    public CompletableFuture<SearchResult> searchAsync(
-            CollectionInfo collection, float[] query, int k, Consistency consistency) {
-        return searchAsync(collection, query, k, consistency, SearchOptions.DEFAULT);
-    }
-
-    /**
-     * Asynchronous version of {@link #search(CollectionInfo, float[], int, Consistency, SearchOptions)}.
-     *
-     * @param collection the target collection
-     * @param query vector with the collection's dimension; copied
-     * @param k maximum number of hits, from 1 to the server's limit
-     * @param consistency consistency level of the read
-     * @param options accuracy settings
-     * @return a future for up to {@code k} hits, best first
-     */
-    public CompletableFuture<SearchResult> searchAsync(
-            CollectionInfo collection, float[] query, int k, Consistency consistency, SearchOptions options) {
-        ClientRequest request = router.request().search(collection, query, k, options);
-        return router.call(request.withConsistency(consistency), ReplyDecoder::search);
-    }
-
-    /**
-     * Retrieves points by id.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of the read
-     * @return one entry per id, in request order, including entries for points that do not exist
-     * @see CollectionClient#get
-     */
-    public GetResult get(CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
-        checkNotPollingThread();
-        return await(getAsync(collection, ids, withVectors, consistency));
-    }
-
-    /**
-     * Asynchronous version of {@link #get}.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of the read
-     * @return a future for the points, in request order
-     */
-    public CompletableFuture<GetResult> getAsync(
-            CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
-        ClientRequest request = router.request().get(collection, null, ids, withVectors);
-        return router.call(request.withConsistency(consistency), ReplyDecoder::get);
-    }
-
-    /**
-     * Returns the API for queries, count, scroll, batch search, rename and access by UUID.
+     * Returns the API for one collection, whichever names it has later.
      *
      * @param collection the target collection
      * @return a lightweight view that shares this client's resources
      */
     public CollectionClient on(CollectionInfo collection) {
-        return new CollectionClient(this, router, new CollectionBinding(this, null, collection));
+        return new CollectionClient(
+                this, router, new CollectionBinding(catalog, null, collection), ReadOptions.DEFAULT);
     }
 
     /**
@@ -430,13 +229,12 @@ public final class GrapeClient implements AutoCloseable {
      * switches, recreation and schema changes by any client, and each call uses exactly one collection.
      *
      * <p>The first call for a name blocks to look it up. After that, this method, queries and updates need no lookup
-     * until the name moves. Schema changes and the view's {@code get}, {@code delete} and {@code searchBatch} block
-     * for a lookup each time; {@code retrieve}, {@code update} and {@code queryBatch} do the same work without one.
+     * until the name moves. Schema changes block for a lookup each time.
      *
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the lookup finds no collection
      */
     public CollectionClient on(String name) {
-        return new CollectionClient(this, router, catalog.bind(name));
+        return new CollectionClient(this, router, catalog.bind(name), ReadOptions.DEFAULT);
     }
 
     /**
@@ -449,24 +247,23 @@ public final class GrapeClient implements AutoCloseable {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the index is less than 1
      */
     public ChangeFeed changes(Position from) {
-        return new ChangeFeed(this, router, from);
+        return new ChangeFeed(router, from);
     }
 
     /** Returns the status of a connected node and its metadata group replica. Use {@link #node} to choose the node. */
     public NodeStatus status() {
-        checkNotPollingThread();
         ClientRequest request = router.request().status(RequestRouter.METADATA_GROUP);
-        return await(router.call(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::status));
+        return router.await(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::status);
     }
 
     /**
-     * Returns the API for reading from one specific node.
+     * Returns the API for monitoring one specific node.
      *
      * @param nodeId one of {@link #memberIds}
      * @return a lightweight view that shares this client's resources
      */
     public NodeClient node(int nodeId) {
-        return new NodeClient(this, router, nodeId);
+        return new NodeClient(router, nodeId);
     }
 
     /**
@@ -540,31 +337,17 @@ public final class GrapeClient implements AutoCloseable {
 
     /** Returns the API for managing cluster membership and replica placement. */
     public ClusterAdmin admin() {
-        return new ClusterAdmin(this, router);
-    }
-
-    /** Returns the group that owns a point according to the latest known shard table. */
-    int groupOf(CollectionInfo collection, long id) {
-        ShardTable table = router.table();
-        return table.groupOf(table.shardOf(collection.id(), 0, id));
-    }
-
-    /** Returns the API with which backups read and write the stored form of a collection's points. */
-    public RowTransfer rows(CollectionInfo collection) {
-        return new RowTransfer(this, router, collection);
+        return new ClusterAdmin(router);
     }
 
     /** Returns the API for migrating and rebalancing shards. */
     public ShardAdmin shards() {
-        return new ShardAdmin(this, router);
+        return new ShardAdmin(router);
     }
 
-    /**
-     * Returns the API for writes with caller-assigned sequence numbers, which are deduplicated across application
-     * restarts.
-     */
-    public SequencedWrites sequenced() {
-        return new SequencedWrites(router);
+    /** Returns the API for bulk ingestion, backup and restore. */
+    public BulkClient bulk() {
+        return new BulkClient(router);
     }
 
     /** Returns the last known ids of the data groups, in ascending order. The metadata group is not included. */
@@ -596,15 +379,8 @@ public final class GrapeClient implements AutoCloseable {
         return asyncReads;
     }
 
-    boolean isPollingThread() {
-        return core.isPollingThread();
-    }
-
-    void checkNotPollingThread() {
-        if (core.isPollingThread()) {
-            throw new IllegalStateException("a blocking call on the client's polling thread would deadlock; "
-                    + "use the asynchronous method instead");
-        }
+    RequestRouter router() {
+        return router;
     }
 
     /**
@@ -616,26 +392,5 @@ public final class GrapeClient implements AutoCloseable {
     @Override
     public void close() {
         core.close();
-    }
-
-    static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.get();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new GrapeException(
-                    ErrorCode.TIMED_OUT,
-                    "interrupted while waiting for a response; the outcome is unknown",
-                    interrupted);
-        } catch (ExecutionException | CompletionException failure) {
-            if (failure.getCause() instanceof UpdateException partial) {
-                partial.fillInStackTrace();
-                throw partial;
-            }
-            if (failure.getCause() instanceof GrapeException cause) {
-                throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);
-            }
-            throw new GrapeException(ErrorCode.INTERNAL, "request failed: " + failure.getCause(), failure);
-        }
     }
 }

@@ -1,10 +1,17 @@
 package io.grape.client;
 
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads from the replicas on one specific node, for example to monitor it or to compare replicas.
+ * Reports the state of one specific node. To read its points, use {@link CollectionClient#onNode}.
  *
  * <p>Requests are never redirected. They fail with {@code TIMED_OUT} if the node does not respond within the request
  * timeout.
@@ -13,12 +20,10 @@ import java.util.concurrent.CompletableFuture;
  * need to be closed.
  */
 public final class NodeClient {
-    private final GrapeClient client;
     private final RequestRouter router;
     private final int nodeId;
 
-    NodeClient(GrapeClient client, RequestRouter router, int nodeId) {
-        this.client = client;
+    NodeClient(RequestRouter router, int nodeId) {
         this.router = router;
         this.nodeId = nodeId;
     }
@@ -30,8 +35,8 @@ public final class NodeClient {
 
     /** Returns the status of the node and its metadata group replica. */
     public NodeStatus status() {
-        client.checkNotPollingThread();
-        return GrapeClient.await(statusAsync());
+        router.checkNotPollingThread();
+        return FutureReply.await(statusAsync());
     }
 
     /**
@@ -55,65 +60,7 @@ public final class NodeClient {
 
     /** Returns the collections in the node's local state, which may be stale. */
     public List<CollectionInfo> listCollections() {
-        client.checkNotPollingThread();
         ClientRequest request = router.request().listCollections("").withConsistency(Consistency.LOCAL);
-        return GrapeClient.await(router.call(request.toNode(nodeId), ReplyDecoder::collections))
-                .collections();
-    }
-
-    /**
-     * Searches the node's replicas with {@link Consistency#LOCAL}.
-     *
-     * @param collection the target collection
-     * @param query vector with the collection's dimension; copied
-     * @param k maximum number of hits, from 1 to the server's limit
-     * @return up to {@code k} hits, best first
-     */
-    public SearchResult search(CollectionInfo collection, float[] query, int k) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(searchAsync(collection, query, k, Consistency.LOCAL));
-    }
-
-    /**
-     * Searches the node's replicas asynchronously.
-     *
-     * @param collection the target collection
-     * @param query vector with the collection's dimension; copied
-     * @param k maximum number of hits, from 1 to the server's limit
-     * @param consistency consistency level of the read; must be one that this node can serve
-     * @return a future for up to {@code k} hits, best first
-     */
-    public CompletableFuture<SearchResult> searchAsync(
-            CollectionInfo collection, float[] query, int k, Consistency consistency) {
-        ClientRequest request = router.request().search(collection, query, k, SearchOptions.DEFAULT);
-        return router.call(request.withConsistency(consistency).toNode(nodeId), ReplyDecoder::search);
-    }
-
-    /**
-     * Retrieves points from the node's replicas with {@link Consistency#LOCAL}.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @param withVectors whether to include vectors and payloads
-     * @return one entry per id, in request order, including entries for points that do not exist
-     */
-    public GetResult get(CollectionInfo collection, long[] ids, boolean withVectors) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(getAsync(collection, ids, withVectors, Consistency.LOCAL));
-    }
-
-    /**
-     * Retrieves points from the node's replicas asynchronously.
-     *
-     * @param collection the target collection
-     * @param ids at least one unsigned numeric id; copied
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of the read; must be one that this node can serve
-     * @return a future for the points, in request order
-     */
-    public CompletableFuture<GetResult> getAsync(
-            CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
-        ClientRequest request = router.request().get(collection, null, ids, withVectors);
-        return router.call(request.withConsistency(consistency).toNode(nodeId), ReplyDecoder::get);
+        return router.await(request.toNode(nodeId), ReplyDecoder::collections).collections();
     }
 }

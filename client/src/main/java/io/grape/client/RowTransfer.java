@@ -1,29 +1,29 @@
 package io.grape.client;
 
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.bulk.EncodedRow;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.routing.Splitter;
+import io.grape.client.internal.routing.Write;
+import io.grape.client.internal.routing.WriteCall;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.MessageLimits;
-import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ExportedRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.model.PointId;
-import io.grape.shards.ShardTable;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads and writes the points of one collection in their stored form, for backup and restore. Reads are linearizable
- * and cover every shard exactly once. Obtain an instance from {@link GrapeClient#rows}.
+ * and cover every shard exactly once. Obtain an instance from {@link BulkClient#rows}.
  *
  * <p>Thread-safe. All methods block, and report failures as {@link GrapeException}.
  */
@@ -31,10 +31,6 @@ public final class RowTransfer {
     /** The lowest id. As the end of a range, it means that the range has no end. */
     public static final PointId UNBOUNDED = PointId.of(0);
 
-    /** Leaves space for the fields of the request. */
-    private static final int PART_BYTES = MessageLimits.PART_BYTES - 1024;
-
-    private final GrapeClient client;
     private final RequestRouter router;
     private final CollectionInfo collection;
 
@@ -62,8 +58,7 @@ public final class RowTransfer {
 
     private record GroupPage(List<EncodedRow> rows, Digest digest, PointId next) {}
 
-    RowTransfer(GrapeClient client, RequestRouter router, CollectionInfo collection) {
-        this.client = client;
+    RowTransfer(RequestRouter router, CollectionInfo collection) {
         this.router = router;
         this.collection = collection;
     }
@@ -102,11 +97,9 @@ public final class RowTransfer {
     }
 
     private List<GroupPage> export(PointId from, PointId until, int pageBytes, boolean withRows) {
-        client.checkNotPollingThread();
         ClientRequest request = router.request().exportRows(collection, from, until, pageBytes, withRows);
         List<GroupPage> groups = new ArrayList<>();
-        for (ByteBuffer body :
-                GrapeClient.await(router.call(request, QueryCall::bodies)).values()) {
+        for (ByteBuffer body : router.await(request, ReplyDecoder::bodies).values()) {
             var page = new ExportedRowsDecoder()
                     .wrapAndApplyHeader(new UnsafeBuffer(body), body.position(), new MessageHeaderDecoder());
             int length = page.skipRows();
@@ -124,65 +117,29 @@ public final class RowTransfer {
      * @param rows points with distinct ids, whose column ids are those of this collection
      */
     public void write(List<EncodedRow> rows) {
-        client.checkNotPollingThread();
-        long deadlineNs = System.nanoTime() + router.timeoutNs();
-        Queue<Part> parts = new ArrayDeque<>(send(rows));
-        while (!parts.isEmpty()) {
-            Part part = parts.remove();
-            try {
-                GrapeClient.await(part.outcome());
-                deadlineNs = System.nanoTime() + router.timeoutNs();
-            } catch (GrapeException failure) {
-                if (failure.code() != ErrorCode.NOT_OWNER || System.nanoTime() - deadlineNs >= 0) {
-                    throw failure;
-                }
-                // The rejection is in the log, so no attempt was or will be applied.
-                parts.addAll(send(part.rows()));
+        router.checkNotPollingThread();
+        FutureReply.await(new WriteCall(router, RequestView.ANY_NAME, () -> false).start(new Rows(collection, rows)));
+    }
+
+    private record Rows(CollectionInfo collection, List<EncodedRow> rows) implements Write {
+        @Override
+        public List<Part> split(Splitter splitter) {
+            RequestRouter router = splitter.router();
+            List<PointId> ids = rows.stream().map(EncodedRow::id).toList();
+            List<Part> parts = new ArrayList<>();
+            for (Splitter.Slice slice :
+                    splitter.byPoint(collection.id(), ids, i -> rows.get(i).length(), router.maxPoints())) {
+                List<EncodedRow> owned =
+                        slice.positions().stream().map(rows::get).toList();
+                ClientRequest request = router.request().importRows(collection, owned);
+                parts.add(new Part(request.toGroup(slice.groupId()), slice.shards(), new Rows(collection, owned)));
             }
-        }
-    }
-
-    private List<Part> send(List<EncodedRow> rows) {
-        ShardTable table = router.table();
-        List<Part> parts = new ArrayList<>();
-        Map<Integer, List<EncodedRow>> byGroup = rows.stream()
-                .collect(Collectors.groupingBy(row -> table.groupOf(
-                        table.shardOf(collection.id(), row.id().high(), row.id().low()))));
-        byGroup.forEach((group, owned) -> {
-            for (int start = 0; start < owned.size(); ) {
-                Part part = new Part(owned.subList(start, endOfPart(owned, start)), new CompletableFuture<>());
-                router.send(router.request().importRows(collection, part.rows()).toGroup(group), part);
-                parts.add(part);
-                start += part.rows().size();
-            }
-        });
-        return parts;
-    }
-
-    private int endOfPart(List<EncodedRow> rows, int start) {
-        int limit = start + Math.min(rows.size() - start, client.maxBatchPoints());
-        int bytes = rows.get(start).length();
-        int end = start + 1;
-        while (end < limit && bytes + rows.get(end).length() <= PART_BYTES) {
-            bytes += rows.get(end++).length();
-        }
-        return end;
-    }
-
-    private record Part(List<EncodedRow> rows, CompletableFuture<Boolean> outcome) implements ReplyHandler {
-        @Override
-        public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-            outcome.complete(true);
+            return parts;
         }
 
         @Override
-        public void onError(ErrorCode code, String message) {
-            outcome.completeExceptionally(new GrapeException(code, message));
-        }
-
-        @Override
-        public boolean handlesRerouting() {
-            return true;
+        public boolean isOrdered() {
+            return false;
         }
     }
 }

@@ -1,10 +1,14 @@
 package io.grape.client;
 
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.call.UpdateWrite;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.routing.RequestValidator;
+import io.grape.client.internal.routing.Splitter;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.model.Point;
 import io.grape.model.json.UpdateBatches;
 import io.grape.model.update.Update;
@@ -12,7 +16,6 @@ import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.agrona.DirectBuffer;
 
 /**
  * Writes with caller-assigned sequence numbers, for exactly-once semantics across application restarts.
@@ -30,7 +33,7 @@ import org.agrona.DirectBuffer;
  *   <li>Do not use the same client for any other writes.
  * </ul>
  *
- * <p>Not thread-safe. Obtain an instance from {@link GrapeClient#sequenced}.
+ * <p>Not thread-safe. Obtain an instance from {@link BulkClient#sequenced}.
  */
 public final class SequencedWrites {
     private final RequestRouter router;
@@ -60,7 +63,9 @@ public final class SequencedWrites {
      *     batch is invalid; nothing is sent
      */
     public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, PointBatch batch, long sequence) {
-        return router.callSequenced(router.request().upsert(collection, batch), sequence);
+        RequestValidator.checkBatch(collection, batch);
+        RequestValidator.checkPointCount(batch.size(), router.maxPoints());
+        return router.callSequenced(router.request().upsert(collection, batch, null), sequence);
     }
 
     /**
@@ -74,54 +79,13 @@ public final class SequencedWrites {
     public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, List<Point> points, long sequence) {
         Update upsert = Update.upsert(points);
         Updates.checkVectors(upsert, collection.schema());
-        Updates.checkPayloads(upsert);
-        ShardTable table = table();
-        UpdateSplitter.Part part = new UpdateSplitter.Part();
-        points.forEach(point -> part.shards.set(
-                table.shardOf(collection.id(), point.id().high(), point.id().low())));
-        int[] groups = part.shards.stream().map(table::groupOf).distinct().toArray();
-        if (groups.length != 1) {
-            throw new GrapeException(
-                    ErrorCode.NOT_OWNER,
-                    "a sequenced write must target one group, but its points span " + groups.length
-                            + "; split them by group");
-        }
-        part.operations.add(upsert);
-        byte[] encoded = UpdateBatches.encode(upsert);
-        if (encoded.length > UpdateSplitter.MAX_OPERATION_BYTES) {
-            throw new GrapeException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "the write has " + encoded.length + " bytes, but the maximum is "
-                            + UpdateSplitter.MAX_OPERATION_BYTES + "; send fewer points");
-        }
-        part.encoded.add(encoded);
-        ClientRequest request = router.request().update(collection, CollectionBinding.BY_ID, part);
-        CompletableFuture<WriteResult> result = new CompletableFuture<>();
-        router.sendSequenced(request, table, groups[0], sequence, new UpdateHandler(result));
-        return result;
-    }
-
-    private record UpdateHandler(CompletableFuture<WriteResult> result) implements ReplyHandler {
-        @Override
-        public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-            if (templateId != UpdateReplyDecoder.TEMPLATE_ID) {
-                onError(ErrorCode.INTERNAL, "expected an UpdateReply, but got template " + templateId);
-                return;
-            }
-            var reply = new UpdateReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-            result.complete(new WriteResult(
-                    new Position(reply.groupId(), reply.index()), reply.changed(), reply.replaced(), false));
-        }
-
-        @Override
-        public void onError(ErrorCode code, String message) {
-            result.completeExceptionally(new GrapeException(code, message));
-        }
-
-        @Override
-        public boolean handlesRerouting() {
-            return true;
-        }
+        List<Splitter.Slice> owners = new Splitter(router, false).byOwner(collection.id(), Updates.ids(upsert));
+        RequestValidator.checkOneGroup(owners.size() == 1);
+        // Never a compact message: a replay, perhaps after an upgrade, must have the type of the recorded outcome.
+        ClientRequest request = new UpdateWrite(
+                        collection, List.of(upsert), owners.getFirst().shards())
+                .toUpdate(router, UpdateBatches.maxSize(upsert));
+        return router.callSequenced(request.toGroup(owners.getFirst().groupId()), sequence);
     }
 
     /**
@@ -134,6 +98,8 @@ public final class SequencedWrites {
      * @return a future that completes when the write is committed
      */
     public CompletableFuture<WriteResult> deleteAsync(CollectionInfo collection, long[] ids, long sequence) {
-        return router.callSequenced(router.request().delete(collection, null, ids, null), sequence);
+        RequestValidator.checkIds(ids);
+        RequestValidator.checkPointCount(ids.length, router.maxPoints());
+        return router.callSequenced(router.request().delete(collection, ids, null), sequence);
     }
 }

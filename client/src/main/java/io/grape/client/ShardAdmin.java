@@ -1,5 +1,8 @@
 package io.grape.client;
 
+import io.grape.client.admin.Rebalance;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceOperation;
@@ -14,17 +17,15 @@ import java.time.Duration;
 public final class ShardAdmin {
     private static final int NO_GROUP = -1;
 
-    private final GrapeClient client;
     private final RequestRouter router;
 
-    ShardAdmin(GrapeClient client, RequestRouter router) {
-        this.client = client;
+    ShardAdmin(RequestRouter router) {
         this.router = router;
     }
 
     /** Returns a view whose requests have this time limit instead of {@link ClientConfig#requestTimeout()}. */
     public ShardAdmin withTimeout(Duration timeout) {
-        return new ShardAdmin(client, router.withTimeout(timeout.toNanos()));
+        return new ShardAdmin(router.withTimeout(timeout.toNanos()));
     }
 
     /** Returns the client's cached shard table, which is refreshed in the background about once per second. */
@@ -42,14 +43,14 @@ public final class ShardAdmin {
      *     exist
      */
     public void move(int shard, int groupId) {
-        client.checkNotPollingThread();
         // The server would interpret NO_GROUP as a request to abort the migration.
         if (groupId == NO_GROUP) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "data group " + groupId + " does not exist; use one of " + client.groupIds());
+                    "data group " + groupId + " does not exist; use one of "
+                            + RequestRouter.dataGroups(table()).boxed().toList());
         }
-        GrapeClient.await(router.call(router.request().moveShard(shard, groupId), ReplyDecoder::write));
+        router.await(router.request().moveShard(shard, groupId), ReplyDecoder::write);
     }
 
     /**
@@ -60,8 +61,7 @@ public final class ShardAdmin {
      *     ownership has been committed
      */
     public void abortMigration(int shard) {
-        client.checkNotPollingThread();
-        GrapeClient.await(router.call(router.request().moveShard(shard, NO_GROUP), ReplyDecoder::write));
+        router.await(router.request().moveShard(shard, NO_GROUP), ReplyDecoder::write);
     }
 
     /**
@@ -107,7 +107,6 @@ public final class ShardAdmin {
     }
 
     private Rebalance execute(RebalanceOperation operation) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(router.call(router.request().rebalance(operation), ReplyDecoder::rebalance));
+        return router.await(router.request().rebalance(operation), ReplyDecoder::rebalance);
     }
 }

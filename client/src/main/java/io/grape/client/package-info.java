@@ -8,18 +8,20 @@
  * group</em>. The <em>metadata group</em> (group 0) stores the collection catalog and the shard table.
  *
  * <p>The client routes each request to the groups involved and merges their responses. Writes are atomic within a
- * group, and retries are deduplicated. Each read chooses its {@link io.grape.client.Consistency}.
+ * group, and retries are deduplicated. Each read chooses its {@link io.grape.client.collection.Consistency}.
  *
  * <h2>Entry points</h2>
  *
  * <ul>
- *   <li>{@link io.grape.client.GrapeClient}: collections, upsert, delete, get and search
- *   <li>{@link io.grape.client.CollectionClient}: count, scroll, batch search and access by UUID
- *   <li>{@link io.grape.client.BatchIngestor}: bulk loading
+ *   <li>{@link io.grape.client.GrapeClient}: the connection, collections and aliases
+ *   <li>{@link io.grape.client.CollectionClient}: all reads and writes of a collection
+ *   <li>{@link io.grape.client.BulkClient} and {@link io.grape.client.BatchIngestor}: bulk ingestion
  *   <li>{@link io.grape.client.CallbackClient}: non-blocking calls with minimal allocation
  *   <li>{@link io.grape.client.ChangeFeed}: change data capture
  *   <li>{@link io.grape.client.ClusterAdmin} and {@link io.grape.client.ShardAdmin}: administration
  * </ul>
+ *
+ * <p>Their arguments and results are in the subpackages, except {@code internal} and {@code session}, which are not API.
  *
  * <h2>Threading</h2>
  *

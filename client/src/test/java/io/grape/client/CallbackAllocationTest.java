@@ -5,6 +5,13 @@ import static io.grape.client.GroupFrames.TWO_GROUP_TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.GetCallback;
+import io.grape.client.callback.HitCursor;
+import io.grape.client.callback.PointCursor;
+import io.grape.client.callback.SearchCallback;
+import io.grape.client.callback.WriteCallback;
+import io.grape.client.collection.Consistency;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.ClientNetwork;
 import io.grape.client.session.NodeLink;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientFixture.RecordingCallback;
+import io.grape.client.callback.GetCallback;
+import io.grape.client.callback.PointCursor;
+import io.grape.client.callback.WriteCallback;
+import io.grape.client.internal.routing.CallbackReply;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;

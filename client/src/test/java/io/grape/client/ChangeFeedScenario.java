@@ -3,18 +3,26 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.Position;
+import io.grape.client.feed.Change;
+import io.grape.client.feed.ChangesPage;
+import io.grape.client.internal.routing.ClientRequest;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.model.Payloads;
 import io.grape.model.PointId;
+import io.grape.model.query.Hit;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link ChangeFeed} against a scripted node. */
@@ -24,26 +32,22 @@ class ChangeFeedScenario extends ClientFixture {
         ClientRequest request = new ClientRequest();
         List<byte[]> frames = new ArrayList<>();
         PointBatch batch = new PointBatch(2)
-                .add(1, new float[] {1, 2}, new byte[] {7, 8})
+                .add(1, new float[] {1, 2}, Payloads.toBytes(Payloads.of(Map.of("n", 78))))
                 .ifVersion(12)
                 .add(new UUID(3, 4), new float[] {5, 6}, null)
                 .ifVersion(12)
-                .add(5, new float[] {7, 8}, new byte[] {9})
+                .add(5, new float[] {7, 8}, Payloads.toBytes(Payloads.of(Map.of("n", 9))))
                 .ifVersion((1L << 44) + 12);
         frames.add(encode(request.createCollection("words", CollectionSchema.of(2, Metric.COSINE), false)));
-        frames.add(encode(request.upsert(WORDS, batch)));
-        frames.add(encode(request.delete(WORDS, null, new long[] {1, 9}, null)));
+        frames.add(encode(request.upsert(WORDS, batch, null)));
+        frames.add(encode(request.delete(WORDS, new long[] {1, 9}, null)));
         frames.add(encode(request.renameCollection(WORDS, "names")));
         frames.add(encode(request.dropCollection(WORDS)));
         return frames;
     }
 
     private static byte[] encode(ClientRequest request) {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        int length = request.writeTo(buffer, 1, 1, null);
-        byte[] frame = new byte[length];
-        buffer.getBytes(0, frame);
-        return frame;
+        return Arrays.copyOf(request.view().buffer().byteArray(), request.view().length());
     }
 
     private static ReadChangesDecoder decodeRequest(Request request) {
@@ -72,19 +76,21 @@ class ChangeFeedScenario extends ClientFixture {
             assertThat(changes).extracting(item -> item.position().index()).containsExactly(10L, 12L, 14L, 16L, 18L);
             assertThat(changes).extracting(Change::collectionId).containsExactly(-1, 7, 7, 7, 7);
             assertThat(changes).extracting(Change::name).containsExactly("words", "", "", "names", "");
-            List<StoredPoint> stored = changes.get(1).points();
-            assertThat(stored).extracting(StoredPoint::idHigh).containsExactly(0L, PointId.highOf(new UUID(3, 4)), 0L);
-            assertThat(stored).extracting(StoredPoint::idLow).containsExactly(1L, 4L, 5L);
-            assertThat(stored).extracting(StoredPoint::version).containsExactly(12L, 12L, (1L << 44) + 12);
+            List<Hit> stored = changes.get(1).points();
+            assertThat(stored)
+                    .extracting(hit -> hit.id().high())
+                    .containsExactly(0L, PointId.highOf(new UUID(3, 4)), 0L);
+            assertThat(stored).extracting(hit -> hit.id().low()).containsExactly(1L, 4L, 5L);
+            assertThat(stored).extracting(Hit::version).containsExactly(12L, 12L, (1L << 44) + 12);
             assertThat(stored.get(0).vector()).containsExactly(1, 2);
             assertThat(stored.get(1).vector()).containsExactly(5, 6);
             assertThat(stored.get(2).vector()).containsExactly(7, 8);
-            assertThat(stored.get(0).payload()).containsExactly(7, 8);
-            assertThat(stored.get(1).payload()).isNull();
-            assertThat(stored.get(2).payload()).containsExactly(9);
-            List<StoredPoint> removed = changes.get(2).points();
-            assertThat(removed).extracting(StoredPoint::idLow).containsExactly(1L, 9L);
-            assertThat(removed).noneMatch(StoredPoint::isPresent);
+            assertThat(stored.get(0).payload()).isEqualTo(Payloads.of(Map.of("n", 78)));
+            assertThat(stored.get(1).payload()).isEmpty();
+            assertThat(stored.get(2).payload()).isEqualTo(Payloads.of(Map.of("n", 9)));
+            List<Hit> removed = changes.get(2).points();
+            assertThat(removed).extracting(hit -> hit.id().low()).containsExactly(1L, 9L);
+            assertThat(removed).allMatch(hit -> hit.version() == 0);
         }
         ReadChangesDecoder firstRequest = decodeRequest(cluster.requests.get(0));
         assertThat(firstRequest.groupId()).isEqualTo(1);

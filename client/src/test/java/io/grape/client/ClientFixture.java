@@ -1,6 +1,24 @@
 package io.grape.client;
 
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.GetCallback;
+import io.grape.client.callback.HitCursor;
+import io.grape.client.callback.PointCursor;
+import io.grape.client.callback.SearchCallback;
+import io.grape.client.callback.SearchOptions;
+import io.grape.client.callback.WriteCallback;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.transport.driver.DriverConfig;
@@ -9,6 +27,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -104,5 +124,53 @@ abstract class ClientFixture {
             batch.add(id, new float[] {id, 1});
         }
         return batch;
+    }
+
+    /** The merged reply to a plain search. */
+    record Found(List<Hit> hits, long scanned, boolean exact, int ef, List<Position> positions) {}
+
+    /** The merged reply to a plain get, with an entry for each id. */
+    record Fetched(List<Hit> points, List<Position> positions) {}
+
+    static Hit hit(long id, float score, long version) {
+        return new Hit(PointId.of(id), version, score, Payloads.empty(), Map.of(), null);
+    }
+
+    static Found search(GrapeClient client, float[] query, int k, Consistency level) {
+        return FutureReply.await(searchAsync(client, query, k, level, SearchOptions.DEFAULT));
+    }
+
+    static CompletableFuture<Found> searchAsync(
+            GrapeClient client, float[] query, int k, Consistency level, SearchOptions options) {
+        ClientRequest request = client.router().request().search(WORDS, query, k, options);
+        return client.router().call(request.withConsistency(level), (frame, offset, positions) -> {
+            List<Hit> hits = new ArrayList<>();
+            HitCursor cursor = new HitCursor().wrap(frame, offset);
+            while (cursor.next()) {
+                hits.add(hit(cursor.id(), cursor.score(), cursor.version()));
+            }
+            return new Found(hits, cursor.scanned(), cursor.exact(), cursor.ef(), positions);
+        });
+    }
+
+    static Fetched get(GrapeClient client, long[] ids, boolean withVectors, Consistency level) {
+        ClientRequest request = client.router().request().get(WORDS, ids, withVectors);
+        return client.router().await(request.withConsistency(level), (frame, offset, positions) -> {
+            List<Hit> points = new ArrayList<>();
+            for (PointCursor cursor = new PointCursor().wrap(frame, offset); cursor.next(); ) {
+                points.add(hit(cursor.id(), 1, cursor.version()));
+            }
+            return new Fetched(points, positions);
+        });
+    }
+
+    static WriteResult delete(GrapeClient client, long... ids) {
+        return deleteIf(client, ids, null);
+    }
+
+    static WriteResult deleteIf(GrapeClient client, long[] ids, long[] versions) {
+        var reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
+        client.router().delete(WORDS, ids, versions, reply);
+        return FutureReply.await(reply);
     }
 }

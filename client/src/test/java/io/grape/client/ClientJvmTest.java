@@ -18,6 +18,8 @@ class ClientJvmTest extends ClientFixture {
     /** Sends enough requests for the transport to check whether it can use native socket calls. */
     private static final String APPLICATION = """
             import io.grape.client.*;
+            import io.grape.client.bulk.*;
+            import io.grape.client.collection.*;
             import io.grape.model.schema.*;
 
             class Application {
@@ -25,7 +27,7 @@ class ClientJvmTest extends ClientFixture {
                     var words = new CollectionInfo(CollectionDefinition.of(7, "words", 2, Metric.COSINE), 0, 0, 0);
                     try (var client = GrapeClient.connect(ClientConfig.builder().endpoint(args[0]).build())) {
                         for (int id = 0; id < 300; id++) {
-                            client.upsert(words, new PointBatch(2).add(id, new float[] {1, 2}));
+                            client.bulk().upsert(words, new PointBatch(2).add(id, new float[] {1, 2}));
                         }
                         System.out.println("writes: " + client.lastSequence());
                     }

@@ -2,6 +2,9 @@ package io.grape.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.internal.status.StatusCollector;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -66,7 +69,7 @@ class ClusterStatusTest {
 
     private static ClusterStatus collect(BiFunction<Integer, Integer, NodeStatus> replicas) {
         ShardTable table = ShardTable.of(16, new ShardGroup(1, 2, List.of(1, 2, 3)));
-        return ClusterStatus.collect(Map.of(1, "a:1", 2, "b:1", 3, "c:1"), table, (node, group) -> {
+        return StatusCollector.collect(Map.of(1, "a:1", 2, "b:1", 3, "c:1"), table, (node, group) -> {
             NodeStatus status = replicas.apply(node, group);
             return status == null
                     ? CompletableFuture.failedFuture(new GrapeException(ErrorCode.TIMED_OUT, "no response"))

@@ -3,9 +3,13 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.GroupFrames.QueryResult;
+import io.grape.client.admin.CompactionResult;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.CountResult;
+import io.grape.client.collection.Position;
+import io.grape.client.internal.routing.FutureReply;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CompactCollectionDecoder;
 import io.grape.codecs.sbe.CompactionReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -15,7 +19,6 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
-import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
@@ -28,7 +31,6 @@ import io.grape.model.schema.Metric;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;
 import io.grape.model.stage.StageResult;
-import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -172,7 +174,7 @@ class CollectionClientScenario extends ClientFixture {
             var patient = client.on(WORDS).countAsync(Filter.all());
             assertFailsWith(
                     ErrorCode.TIMED_OUT,
-                    () -> GrapeClient.await(
+                    () -> FutureReply.await(
                             client.on(WORDS).withTimeout(Duration.ofMillis(50)).countAsync(Filter.all())));
             QueryRequest lookup = QueryRequest.nearest(PointId.of(1)).lookupFrom(new LookupFrom("other", null));
             assertFailsWith(
@@ -184,93 +186,11 @@ class CollectionClientScenario extends ClientFixture {
     }
 
     @Test
-    void batchSearchMergesHitsPerQueryBestFirst() {
-        cluster.script = (node, request) -> {
-            int group = GroupFrames.groupOf(request);
-            node.reply(
-                    request,
-                    group == 1
-                            ? GroupFrames.searchBatch(
-                                    request,
-                                    1,
-                                    new QueryResult(10, true, 16, new long[] {1, 2}, new float[] {0.9f, 0.1f}),
-                                    new QueryResult(20, true, 0, new long[0], new float[0]))
-                            : GroupFrames.searchBatch(
-                                    request,
-                                    2,
-                                    new QueryResult(30, false, 64, new long[] {3, 4}, new float[] {0.5f, 0.4f}),
-                                    new QueryResult(40, true, 0, new long[] {5}, new float[] {0.7f})));
-        };
-        try (GrapeClient client = connect()) {
-            List<SearchResult> results =
-                    client.on(WORDS).searchBatch(new float[][] {{1, 2}, {3, 4}}, 2, Consistency.LINEARIZABLE);
-            List<Position> positions = List.of(new Position(1, 61), new Position(2, 62));
-            assertThat(results)
-                    .containsExactly(
-                            new SearchResult(
-                                    List.of(new SearchHit(0, 1, 0.9f, 10), new SearchHit(0, 3, 0.5f, 30)),
-                                    new Position(2, 62),
-                                    40,
-                                    positions,
-                                    false,
-                                    64),
-                            new SearchResult(
-                                    List.of(new SearchHit(0, 5, 0.7f, 50)),
-                                    new Position(2, 62),
-                                    60,
-                                    positions,
-                                    true,
-                                    0));
-            CollectionInfo euclidean =
-                    new CollectionInfo(CollectionDefinition.of(8, "far", 2, Metric.EUCLIDEAN), 0, 0, 0);
-            List<SearchResult> nearest =
-                    client.on(euclidean).searchBatch(new float[][] {{1, 2}, {3, 4}}, 3, true, Consistency.LOCAL);
-            assertThat(nearest.get(0).hits()).extracting(SearchHit::idLow).containsExactly(2L, 4L, 3L);
-        }
-        List<Request> sent = requestsOfType(SearchBatchDecoder.TEMPLATE_ID);
-        assertThat(sent).hasSize(4);
-        assertThat(sent.subList(0, 2)).allSatisfy(received -> assertQueries(received, 7, 2, BooleanType.FALSE));
-        assertThat(sent.subList(2, 4)).allSatisfy(received -> assertQueries(received, 8, 3, BooleanType.TRUE));
-    }
-
-    private static void assertQueries(Request request, int collectionId, int k, BooleanType exact) {
-        SearchBatchDecoder search =
-                new SearchBatchDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
-        assertThat(search.collectionId()).isEqualTo(collectionId);
-        assertThat(search.k()).isEqualTo(k);
-        assertThat(search.dimension()).isEqualTo(2);
-        assertThat(search.exact()).isEqualTo(exact);
-        assertThat(search.vectorsLength()).isEqualTo(4 * Float.BYTES);
-        ExpandableArrayBuffer vectors = new ExpandableArrayBuffer();
-        search.getVectors(vectors, 0, 4 * Float.BYTES);
-        for (int i = 0; i < 4; i++) {
-            assertThat(vectors.getFloat(i * Float.BYTES, ByteOrder.LITTLE_ENDIAN))
-                    .isEqualTo(i + 1f);
-        }
-    }
-
-    @Test
-    void invalidBatchSearchIsNotSentAndUsesNoSlot() {
-        cluster.script = FakeNode::acknowledge;
-
-        try (GrapeClient client = connect()) {
-            assertFailsWith(
-                    ErrorCode.DIMENSION_MISMATCH,
-                    () -> client.on(WORDS).searchBatch(new float[][] {{1, 2}, {3}}, 1, Consistency.LOCAL));
-
-            assertThat(client.inFlight()).isZero();
-        }
-        assertThat(requestsOfType(SearchBatchDecoder.TEMPLATE_ID)).isEmpty();
-    }
-
-    @Test
     void nullArgumentIsRejectedBeforeAcquiringSlot() {
         try (GrapeClient client = connect()) {
-            GroupCallbacks group = client.callbacks(Duration.ofSeconds(20)).group(WORDS, 1);
-            List<ThrowingCallable> calls = List.of(
-                    () -> client.on(WORDS).rename(null),
-                    () -> group.rename(null, new RecordingCallback()),
-                    () -> group.changes(1, null));
+            CallbackClient callbacks = client.callbacks(Duration.ofSeconds(20));
+            List<ThrowingCallable> calls =
+                    List.of(() -> client.on(WORDS).rename(null), () -> callbacks.upsert(WORDS, batch(1), null));
             calls.forEach(call -> assertThatThrownBy(call).isInstanceOf(NullPointerException.class));
             assertThat(client.inFlight()).isZero();
         }

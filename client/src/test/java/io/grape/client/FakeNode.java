@@ -1,14 +1,18 @@
 package io.grape.client;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
+import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.StatusDecoder;
+import io.grape.codecs.sbe.StatusReplyEncoder;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.transport.ClientEgress;
@@ -44,6 +48,8 @@ final class FakeNode implements AutoCloseable {
         final Map<Integer, String> endpoints = new ConcurrentHashMap<>();
         volatile int leader = 1;
         volatile long term = 1;
+        volatile int maxMessageLength = 64 * 1024;
+        volatile int featureVersion = FeatureVersion.MAINTENANCE;
         /** Number of data groups. Set it before the first client connects. */
         volatile int groups = 1;
         /** Overrides the initial shard table if not null. */
@@ -153,22 +159,26 @@ final class FakeNode implements AutoCloseable {
         if (!isRejected) {
             sessions.put(sessionId, egress);
         }
-        send(
-                egress,
-                ReplyFrames.sessionEvent(
-                        new ReplyFrames.Event(connect.correlationId(), sessionId, nodeId, cluster.leader, cluster.term),
-                        isRejected ? SessionStatus.REJECTED : SessionStatus.OPEN,
-                        sessionRejection,
-                        cluster.endpoints,
-                        isRejected ? "session rejected" : ""));
+        byte[] event = ReplyFrames.sessionEvent(
+                new ReplyFrames.Event(connect.correlationId(), sessionId, nodeId, cluster.leader, cluster.term),
+                isRejected ? SessionStatus.REJECTED : SessionStatus.OPEN,
+                sessionRejection,
+                cluster.endpoints,
+                isRejected ? "session rejected" : "");
+        new SessionEventEncoder()
+                .wrap(new UnsafeBuffer(event), MessageHeaderEncoder.ENCODED_LENGTH)
+                .maxMessageLength(cluster.maxMessageLength);
+        send(egress, event);
     }
 
     private void onRequest(Request request) {
         if (request.templateId() == StatusDecoder.TEMPLATE_ID) {
-            reply(
-                    request,
-                    ReplyFrames.status(
-                            request.sessionId(), request.correlationId(), nodeId, cluster.leader, cluster.term));
+            byte[] status = ReplyFrames.status(
+                    request.sessionId(), request.correlationId(), nodeId, cluster.leader, cluster.term);
+            new StatusReplyEncoder()
+                    .wrap(new UnsafeBuffer(status), MessageHeaderEncoder.ENCODED_LENGTH)
+                    .activeFeatureVersion(cluster.featureVersion);
+            reply(request, status);
             return;
         }
         if (request.templateId() == RouteQueryDecoder.TEMPLATE_ID) {

@@ -3,6 +3,10 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -11,6 +15,7 @@ import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.query.Hit;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Wait;
@@ -61,18 +66,14 @@ class GrapeClientScenario extends ClientFixture {
                     .isEqualTo(new CollectionInfo(CollectionDefinition.of(7, "words", 2, Metric.COSINE), 5, 0, 0));
             assertThatThrownBy(() -> client.collection("absent"))
                     .hasMessageContaining("collection 'absent' does not exist");
-            assertThat(client.upsert(WORDS, batch(1, 2))).isEqualTo(new WriteResult(new Position(0, 2), 1, 0, false));
-            assertThat(client.delete(WORDS, 1, 2).position().index()).isEqualTo(3);
-            SearchResult searchResult = client.search(WORDS, new float[] {1, 0}, 2, Consistency.LINEARIZABLE);
-            assertThat(searchResult.hits()).containsExactly(new SearchHit(0, 4, 0.9f, 1), new SearchHit(0, 9, 0.5f, 2));
-            assertThat(searchResult.position()).isEqualTo(new Position(0, 41));
-            GetResult fetched = client.get(WORDS, new long[] {3, 4, 6}, true, Consistency.LOCAL);
-            assertThat(fetched.presentCount()).isEqualTo(2);
-            assertThat(fetched.points().get(0).isPresent()).isFalse();
-            assertThat(fetched.points().get(1).vector()).containsExactly(4, 4);
-            assertThat(fetched.points().get(1).payload()).containsExactly(4);
-            assertThat(fetched.points().get(2).vector()).containsExactly(6, 6);
-            assertThat(fetched.points().get(2).payload()).isNull();
+            assertThat(client.bulk().upsert(WORDS, batch(1, 2)))
+                    .isEqualTo(new WriteResult(1, 1, 0, false, List.of(new Position(0, 2))));
+            assertThat(delete(client, 1, 2).position().index()).isEqualTo(3);
+            Found searchResult = search(client, new float[] {1, 0}, 2, Consistency.LINEARIZABLE);
+            assertThat(searchResult.hits()).containsExactly(hit(4, 0.9f, 1), hit(9, 0.5f, 2));
+            assertThat(searchResult.positions()).containsExactly(new Position(1, 41));
+            Fetched fetched = get(client, new long[] {3, 4, 6}, true, Consistency.LOCAL);
+            assertThat(fetched.points()).extracting(Hit::version).containsExactly(-1L, 40L, 60L);
             assertThat(client.status().processId()).isEqualTo(4711);
             client.dropCollection("words");
             assertThat(client.leaderNodeId()).isEqualTo(1);
@@ -96,7 +97,7 @@ class GrapeClientScenario extends ClientFixture {
         cluster.leader = 3;
         cluster.script = FakeNode::acknowledge;
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            client.upsert(WORDS, batch(1));
+            client.bulk().upsert(WORDS, batch(1));
             assertThat(client.leaderNodeId()).isEqualTo(3);
             assertThat(client.connectedNodeId()).isEqualTo(3);
             assertThat(client.memberIds()).containsExactly(1, 2, 3);
@@ -117,7 +118,7 @@ class GrapeClientScenario extends ClientFixture {
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThat(client.groupIds()).containsExactly(1);
-            assertThat(client.upsert(WORDS, batch(1)).duplicate()).isFalse();
+            assertThat(client.bulk().upsert(WORDS, batch(1)).duplicate()).isFalse();
         }
         assertThat(cluster.writes()).hasSize(2);
         assertThat(cluster.writes()).extracting(Request::sequence).containsOnly(1L);
@@ -135,7 +136,7 @@ class GrapeClientScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            WriteResult result = client.upsert(WORDS, batch(1));
+            WriteResult result = client.bulk().upsert(WORDS, batch(1));
             assertThat(result.duplicate()).isTrue();
             assertThat(client.resends()).isPositive();
         }
@@ -158,7 +159,7 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
             for (int i = 1; i <= 20; i++) {
-                writes.add(client.upsertAsync(WORDS, batch(i)));
+                writes.add(client.bulk().upsertAsync(WORDS, batch(i)));
             }
             Wait.until("node 1 has received 20 writes", () -> cluster.writes().size() >= 20);
             nodes.get(0).setUnresponsive(true);
@@ -188,7 +189,7 @@ class GrapeClientScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            assertThat(client.upsert(WORDS, batch(1)).duplicate()).isFalse();
+            assertThat(client.bulk().upsert(WORDS, batch(1)).duplicate()).isFalse();
         }
         assertThat(rejections).hasValue(1);
         assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(1L, 1L);
@@ -206,7 +207,7 @@ class GrapeClientScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            client.upsert(WORDS, batch(1));
+            client.bulk().upsert(WORDS, batch(1));
         }
         List<Request> writes = cluster.writes();
         assertThat(writes).extracting(Request::sequence).containsOnly(1L);
@@ -230,7 +231,7 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
             for (int i = 1; i <= 10; i++) {
-                writes.add(client.upsertAsync(WORDS, batch(i)));
+                writes.add(client.bulk().upsertAsync(WORDS, batch(i)));
             }
             for (int i = 0; i < 10; i++) {
                 assertThat(writes.get(i).join().position().index()).isEqualTo(i + 1);
@@ -243,12 +244,12 @@ class GrapeClientScenario extends ClientFixture {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(
                 config().requestTimeout(Duration.ofSeconds(2)).build())) {
-            assertThatThrownBy(() -> client.upsert(WORDS, batch(1)))
+            assertThatThrownBy(() -> client.bulk().upsert(WORDS, batch(1)))
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMED_OUT))
                     .hasMessageContaining("the outcome is unknown");
             cluster.script = FakeNode::acknowledge;
-            assertThat(client.upsert(WORDS, batch(2)).position().index()).isEqualTo(2);
+            assertThat(client.bulk().upsert(WORDS, batch(2)).position().index()).isEqualTo(2);
         }
         Request last = cluster.writes().get(cluster.writes().size() - 1);
         assertThat(last.acknowledgedThrough()).isEqualTo(1);
@@ -281,16 +282,15 @@ class GrapeClientScenario extends ClientFixture {
                 NodeClient node = client.node(id);
                 assertThat(node.nodeId()).isEqualTo(id);
                 assertThat(node.status().nodeId()).isEqualTo(id);
-                assertThat(node.get(WORDS, new long[] {id * 2L}, false)
-                                .points()
-                                .get(0)
-                                .version())
-                        .isEqualTo(id * 20L);
-                assertThat(node.search(WORDS, new float[] {1, 2}, 1)
-                                .hits()
-                                .get(0)
-                                .id())
-                        .isEqualTo(id);
+                CallbackClient callbacks =
+                        client.callbacks(Duration.ofSeconds(20)).onNode(id);
+                RecordingCallback reads = new RecordingCallback();
+                callbacks.get(WORDS, new long[] {id * 2L}, false, Consistency.LOCAL, reads);
+                callbacks.search(WORDS, new float[] {1, 2}, 1, Consistency.LOCAL, reads);
+                Wait.until("both replies", () -> reads.lines.size() == 2);
+                assertThat(reads.lines)
+                        .containsExactlyInAnyOrder(
+                                "points 42: " + id * 2 + "=" + id * 20 + "[]", "hits 41 of 1000: " + id + "@1.0v1");
                 assertThat(node.listCollections().get(0).id()).isEqualTo(id);
             }
             assertThatThrownBy(() -> client.node(9).status()).hasMessageContaining("node 9 is not a member");
@@ -311,7 +311,7 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(pinned)) {
             assertThat(client.status().nodeId()).isEqualTo(1);
             assertThat(client.connectedNodeId()).isEqualTo(1);
-            assertThatThrownBy(() -> client.upsert(WORDS, batch(1)))
+            assertThatThrownBy(() -> client.bulk().upsert(WORDS, batch(1)))
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
         }

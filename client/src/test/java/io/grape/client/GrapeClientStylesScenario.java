@@ -3,6 +3,10 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.routing.FutureReply;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -126,8 +130,8 @@ class GrapeClientStylesScenario extends ClientFixture {
                 .build();
         try (GrapeClient client = GrapeClient.connect(ipc);
                 GrapeClient other = GrapeClient.connect(ipc)) {
-            assertThat(client.upsert(WORDS, batch(1)).position().index()).isEqualTo(1);
-            assertThat(other.upsert(WORDS, batch(2)).position().index()).isEqualTo(1);
+            assertThat(client.bulk().upsert(WORDS, batch(1)).position().index()).isEqualTo(1);
+            assertThat(other.bulk().upsert(WORDS, batch(2)).position().index()).isEqualTo(1);
         }
     }
 
@@ -186,7 +190,7 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
-    void conditionalWritesBehaveIdenticallyInAllThreeApis() {
+    void conditionalWritesCarryTheirExpectedVersions() {
         startNodes(1);
         cluster.script = (node, request) -> node.reject(request, ErrorCode.VERSION_MISMATCH, -1, -1);
         PointBatch batch =
@@ -194,17 +198,16 @@ class GrapeClientStylesScenario extends ClientFixture {
         long[] ids = {4, 5};
         long[] versions = {18, PointBatch.ANY_VERSION};
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            assertMismatch(() -> client.upsert(WORDS, batch));
-            assertMismatch(() -> client.deleteIf(WORDS, ids, versions));
-            assertMismatch(() -> GrapeClient.await(client.upsertAsync(WORDS, batch)));
-            assertMismatch(() -> GrapeClient.await(client.deleteIfAsync(WORDS, ids, versions)));
+            assertMismatch(() -> client.bulk().upsert(WORDS, batch));
+            assertMismatch(() -> FutureReply.await(client.bulk().upsertAsync(WORDS, batch)));
             CallbackClient callbacks = client.callbacks(Duration.ofSeconds(20));
             RecordingCallback recorder = new RecordingCallback();
             assertThat(callbacks.upsert(WORDS, batch, recorder)).isTrue();
             assertThat(callbacks.deleteIf(WORDS, ids, versions, recorder)).isTrue();
             Wait.until("both outcomes", () -> recorder.lines.size() == 2);
             assertThat(recorder.lines).containsOnly("VERSION_MISMATCH rejected: VERSION_MISMATCH");
-            assertThatThrownBy(() -> client.deleteIf(WORDS, ids, new long[1])).hasMessageContaining("1 versions");
+            assertThatThrownBy(() -> callbacks.deleteIf(WORDS, ids, new long[1], recorder))
+                    .hasMessageContaining("1 versions");
             assertThatThrownBy(() -> batch(1).ifVersion(-2)).hasMessageContaining("invalid expected version -2");
         }
         assertThat(cluster.writes())
@@ -213,8 +216,6 @@ class GrapeClientStylesScenario extends ClientFixture {
                         List.of(17L, -1L, PointBatch.ANY_VERSION),
                         List.of(17L, -1L, PointBatch.ANY_VERSION),
                         List.of(17L, -1L, PointBatch.ANY_VERSION),
-                        List.of(18L, PointBatch.ANY_VERSION),
-                        List.of(18L, PointBatch.ANY_VERSION),
                         List.of(18L, PointBatch.ANY_VERSION));
     }
 
@@ -244,14 +245,14 @@ class GrapeClientStylesScenario extends ClientFixture {
     void closeFailsInFlightRequestsAndClosesSession() {
         startNodes(1);
         GrapeClient client = GrapeClient.connect(config().build());
-        CompletableFuture<WriteResult> write = client.upsertAsync(WORDS, batch(1));
+        CompletableFuture<WriteResult> write = client.bulk().upsertAsync(WORDS, batch(1));
         Wait.until("the write has arrived", () -> !cluster.writes().isEmpty());
         client.close();
         client.close();
-        assertThatThrownBy(() -> GrapeClient.await(write))
+        assertThatThrownBy(() -> FutureReply.await(write))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CLIENT_CLOSED));
-        assertThatThrownBy(() -> client.upsertAsync(WORDS, batch(1))).hasMessageContaining("closed");
+        assertThatThrownBy(() -> client.bulk().upsertAsync(WORDS, batch(1))).hasMessageContaining("closed");
         Wait.until(
                 "the node has received the session close",
                 () -> cluster.requests.stream().anyMatch(r -> r.templateId() == SessionCloseDecoder.TEMPLATE_ID));
@@ -268,12 +269,14 @@ class GrapeClientStylesScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            CompletableFuture<WriteResult> chained =
-                    client.upsertAsync(WORDS, batch(1)).thenApply(first -> client.upsert(WORDS, batch(2)));
+            CompletableFuture<WriteResult> chained = client.bulk()
+                    .upsertAsync(WORDS, batch(1))
+                    .thenApply(first -> client.bulk().upsert(WORDS, batch(2)));
             isChained.set(true);
             assertThatThrownBy(chained::join).hasRootCauseInstanceOf(IllegalStateException.class);
-            CompletableFuture<WriteResult> composed =
-                    client.upsertAsync(WORDS, batch(1)).thenCompose(first -> client.upsertAsync(WORDS, batch(2)));
+            CompletableFuture<WriteResult> composed = client.bulk()
+                    .upsertAsync(WORDS, batch(1))
+                    .thenCompose(first -> client.bulk().upsertAsync(WORDS, batch(2)));
             assertThat(composed.join().position().index()).isEqualTo(3);
         }
     }
@@ -289,7 +292,8 @@ class GrapeClientStylesScenario extends ClientFixture {
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             ClusterAdmin admin = client.admin();
-            CompletableFuture<Void> checked = client.upsertAsync(WORDS, batch(1))
+            CompletableFuture<Void> checked = client.bulk()
+                    .upsertAsync(WORDS, batch(1))
                     .thenRun(() -> {
                         assertThatThrownBy(admin::placement).isInstanceOf(IllegalStateException.class);
                         assertThatThrownBy(() -> admin.drain(1)).isInstanceOf(IllegalStateException.class);
@@ -321,18 +325,21 @@ class GrapeClientStylesScenario extends ClientFixture {
     void invalidRequestsAreRejectedBeforeSending() {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(2))).hasMessageContaining("no point");
-            assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(3).add(1, new float[3])))
+            assertThatThrownBy(() -> client.bulk().upsert(WORDS, new PointBatch(2)))
+                    .hasMessageContaining("no point");
+            assertThatThrownBy(() -> client.bulk().upsert(WORDS, new PointBatch(3).add(1, new float[3])))
                     .hasMessageContaining("has 3 dimensions");
-            assertThatThrownBy(() -> client.sequenced()
+            assertThatThrownBy(() -> client.bulk()
+                            .sequenced()
                             .upsertAsync(WORDS, batch(LongStream.range(0, 101).toArray()), 1))
                     .hasMessageContaining("the maximum is 100");
-            assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(2).add(1, new float[2], new byte[70_000])))
+            assertThatThrownBy(() ->
+                            client.bulk().upsert(WORDS, new PointBatch(2).add(1, new float[2], new byte[70_000])))
                     .hasMessageContaining("the maximum is 65536");
-            assertThatThrownBy(() -> client.delete(WORDS)).hasMessageContaining("at least one id");
-            assertThatThrownBy(() -> client.sequenced().deleteAsync(WORDS, new long[70_000], 1))
+            assertThatThrownBy(() -> delete(client)).hasMessageContaining("at least one id");
+            assertThatThrownBy(() -> client.bulk().sequenced().deleteAsync(WORDS, new long[70_000], 1))
                     .hasMessageContaining("70000 points");
-            assertThatThrownBy(() -> client.search(WORDS, new float[3], 1, Consistency.LOCAL))
+            assertThatThrownBy(() -> search(client, new float[3], 1, Consistency.LOCAL))
                     .hasMessageContaining("query has 3");
         }
         assertThat(cluster.writes()).isEmpty();

@@ -1,20 +1,12 @@
 package io.grape.client;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
-import io.grape.codecs.sbe.DeleteDecoder;
-import io.grape.codecs.sbe.ExportRowsDecoder;
-import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyEncoder;
-import io.grape.codecs.sbe.SearchBatchDecoder;
-import io.grape.codecs.sbe.SearchBatchReplyEncoder;
-import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
@@ -44,37 +36,14 @@ final class GroupFrames {
                 .toArray();
     }
 
+    static RequestView view(Request request) {
+        RequestView view = new RequestView();
+        view.tryWrap(request.buffer(), 0, request.bytes().length);
+        return view;
+    }
+
     static int groupOf(Request request) {
-        MessageHeaderDecoder header = new MessageHeaderDecoder();
-        return switch (request.templateId()) {
-            case UpsertDecoder.TEMPLATE_ID ->
-                new UpsertDecoder()
-                        .wrapAndApplyHeader(request.buffer(), 0, header)
-                        .groupId();
-            case DeleteDecoder.TEMPLATE_ID ->
-                new DeleteDecoder()
-                        .wrapAndApplyHeader(request.buffer(), 0, header)
-                        .groupId();
-            case GetDecoder.TEMPLATE_ID ->
-                new GetDecoder().wrapAndApplyHeader(request.buffer(), 0, header).groupId();
-            case SearchDecoder.TEMPLATE_ID ->
-                new SearchDecoder()
-                        .wrapAndApplyHeader(request.buffer(), 0, header)
-                        .groupId();
-            case ExportRowsDecoder.TEMPLATE_ID ->
-                new ExportRowsDecoder()
-                        .wrapAndApplyHeader(request.buffer(), 0, header)
-                        .groupId();
-            case QueryDecoder.TEMPLATE_ID ->
-                new QueryDecoder()
-                        .wrapAndApplyHeader(request.buffer(), 0, header)
-                        .groupId();
-            case SearchBatchDecoder.TEMPLATE_ID ->
-                new SearchBatchDecoder()
-                        .wrapAndApplyHeader(request.buffer(), 0, header)
-                        .groupId();
-            default -> throw new IllegalArgumentException("unexpected template " + request.templateId());
-        };
+        return view(request).groupId();
     }
 
     private static byte[] toFrame(ExpandableArrayBuffer buffer, int length) {
@@ -110,7 +79,10 @@ final class GroupFrames {
     static byte[] query(Request request, int group, long index, StageResult result) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StageResultCodec.encode(List.of(result), out);
-        byte[] body = out.toByteArray();
+        return query(request, group, index, out.toByteArray());
+    }
+
+    static byte[] query(Request request, int group, long index, byte[] body) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         QueryReplyEncoder reply = new QueryReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -167,40 +139,6 @@ final class GroupFrames {
                     .low(result.ids()[i]);
         }
         reply.putSealedShards(new byte[0], 0, 0);
-        return toFrame(buffer, reply.limit());
-    }
-
-    static byte[] searchBatch(Request request, int group, QueryResult... results) {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        SearchBatchReplyEncoder reply = new SearchBatchReplyEncoder()
-                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .sessionId(request.sessionId())
-                .correlationId(request.correlationId())
-                .groupId(group)
-                .index(60 + group)
-                .shardCount(coverage(group).count())
-                .shardsHash(coverage(group).hash());
-        SearchBatchReplyEncoder.QueriesEncoder queries = reply.queriesCount(results.length);
-        int count = 0;
-        for (QueryResult result : results) {
-            queries.next()
-                    .hitCount(result.ids().length)
-                    .scanned(result.scanned())
-                    .exact(result.exact() ? 1 : 0)
-                    .ef(result.ef());
-            count += result.ids().length;
-        }
-        SearchBatchReplyEncoder.HitsEncoder hits = reply.hitsCount(count);
-        for (QueryResult result : results) {
-            for (int i = 0; i < result.ids().length; i++) {
-                hits.next()
-                        .score(result.scores()[i])
-                        .version(result.ids()[i] * 10)
-                        .id()
-                        .high(0)
-                        .low(result.ids()[i]);
-            }
-        }
         return toFrame(buffer, reply.limit());
     }
 

@@ -2,6 +2,7 @@ package io.grape.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.client.collection.WriteResult;
 import io.grape.platform.testing.Wait;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -24,7 +25,7 @@ class IdleClientScenario extends ClientFixture {
                 return recentParks > 0 && recentParks < 10;
             });
 
-            WriteResult result = client.upsert(WORDS, batch(1));
+            WriteResult result = client.bulk().upsert(WORDS, batch(1));
 
             assertThat(result.positions()).hasSize(1);
         }

@@ -3,6 +3,11 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GroupFrames.QueryResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.SearchOptions;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.DeleteDecoder;
@@ -108,7 +113,7 @@ class MovedShardsScenario extends ClientFixture {
                     .add(STATIONARY_ID, new float[] {1, 2}, new byte[] {1})
                     .add(MIGRATING_ID, new float[] {3, 4}, new byte[] {2, 3})
                     .ifVersion(7);
-            WriteResult result = client.upsert(WORDS, batch);
+            WriteResult result = client.bulk().upsert(WORDS, batch);
             assertThat(result.changed()).isEqualTo(2);
             assertThat(result.positions()).containsExactlyInAnyOrder(new Position(1, 101), new Position(2, 102));
             assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(1L, 2L, 3L);
@@ -137,7 +142,8 @@ class MovedShardsScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = connect(BEFORE)) {
-            assertThat(client.upsert(WORDS, batch(STATIONARY_ID)).changed()).isEqualTo(1);
+            assertThat(client.bulk().upsert(WORDS, batch(STATIONARY_ID)).changed())
+                    .isEqualTo(1);
             assertThat(cluster.writes()).last().extracting(Request::sequence).isEqualTo(2L);
         }
     }
@@ -147,7 +153,7 @@ class MovedShardsScenario extends ClientFixture {
     void permanentlyRejectedSequencedWriteFailsWithNotOwner() {
         cluster.script = (node, request) -> node.reject(request, ErrorCode.NOT_OWNER, 0, -1);
         try (GrapeClient client = connect(BEFORE)) {
-            assertThat(client.sequenced().upsertAsync(WORDS, batch(STATIONARY_ID), 1))
+            assertThat(client.bulk().sequenced().upsertAsync(WORDS, batch(STATIONARY_ID), 1))
                     .failsWithin(Duration.ofSeconds(60))
                     .withThrowableThat()
                     .havingCause()
@@ -160,8 +166,7 @@ class MovedShardsScenario extends ClientFixture {
     void deleteIsResplitAfterMigration() {
         cluster.script = this::sendTableThenServe;
         try (GrapeClient client = connect(BEFORE)) {
-            assertThat(client.delete(WORDS, STATIONARY_ID, MIGRATING_ID).changed())
-                    .isEqualTo(2);
+            assertThat(delete(client, STATIONARY_ID, MIGRATING_ID).changed()).isEqualTo(2);
             assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(1L, 2L, 3L);
         }
     }
@@ -171,7 +176,7 @@ class MovedShardsScenario extends ClientFixture {
         long group2Id = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
         cluster.script = this::serveAfterMigration;
         try (GrapeClient client = connect(BEFORE)) {
-            WriteResult result = client.upsert(WORDS, batch(STATIONARY_ID, MIGRATING_ID, group2Id));
+            WriteResult result = client.bulk().upsert(WORDS, batch(STATIONARY_ID, MIGRATING_ID, group2Id));
             assertThat(result.changed()).isEqualTo(3);
             assertThat(result.positions()).containsExactlyInAnyOrder(new Position(1, 101), new Position(2, 102));
         }
@@ -191,11 +196,10 @@ class MovedShardsScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = connect(BEFORE)) {
-            GetResult fetched =
-                    client.get(WORDS, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.LINEARIZABLE);
-            assertThat(fetched.points()).extracting(StoredPoint::idLow).containsExactly(MIGRATING_ID, STATIONARY_ID);
-            fetched = client.get(
-                    WORDS, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.atLeast(new Position(1, 5)));
+            Fetched fetched = get(client, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.LINEARIZABLE);
+            assertThat(fetched.points()).extracting(hit -> hit.id().low()).containsExactly(MIGRATING_ID, STATIONARY_ID);
+            fetched = get(
+                    client, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.atLeast(new Position(1, 5)));
             assertThat(fetched.positions()).containsExactlyInAnyOrder(new Position(1, 51), new Position(2, 52));
         }
     }
@@ -216,13 +220,14 @@ class MovedShardsScenario extends ClientFixture {
             node.reply(request, GroupFrames.search(request, group, ShardCoverage.of(splitTable, group), result));
         };
         try (GrapeClient client = connect(singleOwnerTable)) {
-            SearchResult result = client.search(
-                    WORDS,
-                    new float[] {1, 2},
-                    4,
-                    Consistency.LINEARIZABLE,
-                    SearchOptions.DEFAULT.withEf(9).exact());
-            assertThat(result.hits()).extracting(SearchHit::idLow).containsExactly(2L, 1L);
+            Found result = searchAsync(
+                            client,
+                            new float[] {1, 2},
+                            4,
+                            Consistency.LINEARIZABLE,
+                            SearchOptions.DEFAULT.withEf(9).exact())
+                    .join();
+            assertThat(result.hits()).extracting(hit -> hit.id().low()).containsExactly(2L, 1L);
         }
         SearchDecoder last = new SearchDecoder()
                 .wrapAndApplyHeader(
@@ -261,22 +266,23 @@ class MovedShardsScenario extends ClientFixture {
                 GrapeClient.connect(configWithoutResends().maxInFlight(4).build())) {
             float[] query = {1, 2};
             List<Thread> threads = new ArrayList<>();
-            CompletableFuture<SearchResult> retriedSearch = new CompletableFuture<>();
+            CompletableFuture<Found> retriedSearch = new CompletableFuture<>();
             for (int i = 0; i < 8; i++) {
                 threads.add(Thread.startVirtualThread(() -> {
                     while (!retriedSearch.isDone() && competingSearches.getAndIncrement() < maxSearches) {
-                        client.search(WORDS, query, 2, Consistency.LINEARIZABLE);
+                        search(client, query, 2, Consistency.LINEARIZABLE);
                     }
                 }));
             }
             Wait.until("the client is busy", () -> competingSearches.get() > 100);
-            client.searchAsync(WORDS, query, 1, Consistency.LINEARIZABLE).whenComplete((result, error) -> {
-                if (error == null) {
-                    retriedSearch.complete(result);
-                } else {
-                    retriedSearch.completeExceptionally(error);
-                }
-            });
+            searchAsync(client, query, 1, Consistency.LINEARIZABLE, SearchOptions.DEFAULT)
+                    .whenComplete((result, error) -> {
+                        if (error == null) {
+                            retriedSearch.complete(result);
+                        } else {
+                            retriedSearch.completeExceptionally(error);
+                        }
+                    });
             for (Thread thread : threads) {
                 thread.join();
             }

@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import io.grape.client.bulk.PointBatch;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -125,11 +126,11 @@ public final class ReplyFrames {
                 .wrapAndApplyHeader(buffer, 0, HEADER)
                 .sessionId(sessionId)
                 .correlationId(correlationId)
-                .groupId(0)
+                .groupId(1)
                 .index(41)
                 .tableEpoch(1)
                 .shardCount(16)
-                .shardsHash(0)
+                .shardsHash(GroupFrames.TWO_GROUP_TABLE.coverage().hash())
                 .exact(BooleanType.FALSE)
                 .ef(128)
                 .scanned(1000);
@@ -163,7 +164,7 @@ public final class ReplyFrames {
             boolean isPresent = id % 2 == 0;
             boolean hasPayload = id % 4 == 0 && dimension > 0;
             points.next()
-                    .version(isPresent ? id * 10 : StoredPoint.ABSENT)
+                    .version(isPresent ? id * 10 : PointBatch.ABSENT_VERSION)
                     .payloadLength(hasPayload ? 1 : 0)
                     .id()
                     .high(0)

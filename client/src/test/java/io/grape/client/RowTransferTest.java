@@ -3,6 +3,7 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.client.bulk.EncodedRow;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ExportedRowsEncoder;
 import io.grape.codecs.sbe.ImportRowsDecoder;
@@ -28,7 +29,7 @@ class RowTransferTest extends ClientFixture {
     @Test
     void pageEndsWhereTheFirstGroupStopped() {
         try (GrapeClient client = connect()) {
-            RowTransfer transfer = client.rows(WORDS);
+            RowTransfer transfer = client.bulk().rows(WORDS);
             cluster.script = (node, request) -> node.reply(
                     request, GroupFrames.groupOf(request) == 1 ? page(request, 5, 1, 4) : page(request, 0, 2, -1));
             RowTransfer.Page page = transfer.read(RowTransfer.UNBOUNDED, RowTransfer.UNBOUNDED, 100);
@@ -65,7 +66,7 @@ class RowTransferTest extends ClientFixture {
                     node.reject(request, ErrorCode.NOT_OWNER, 0, -1);
                 }
             };
-            client.rows(WORDS).write(rows(ids));
+            client.bulk().rows(WORDS).write(rows(ids));
         }
         assertThat(written).containsExactlyInAnyOrderElementsOf(PointId.list(ids));
     }

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.client.GroupFrames.QueryResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.query.Hit;
 import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardCoverage;
 import java.lang.management.ManagementFactory;
@@ -61,7 +66,7 @@ class ScatterGatherScenario extends ClientFixture {
     void upsertSplitsVectorsPayloadsAndConditionsByGroup() {
         cluster.script = ScatterGatherScenario::commit;
         try (GrapeClient client = connect(8)) {
-            WriteResult result = client.upsert(WORDS, twoGroupBatch());
+            WriteResult result = client.bulk().upsert(WORDS, twoGroupBatch());
             assertThat(result.changed()).isEqualTo(5);
             assertThat(result.duplicate()).isTrue();
             assertThat(result.positions())
@@ -104,12 +109,11 @@ class ScatterGatherScenario extends ClientFixture {
         cluster.script = ScatterGatherScenario::commit;
         long[] ids = {GROUP_2_IDS[1], GROUP_1_IDS[0], GROUP_2_IDS[0]};
         try (GrapeClient client = connect(8)) {
-            assertThat(client.deleteIf(WORDS, ids, new long[] {7, 8, 9}).changed())
-                    .isEqualTo(5);
+            assertThat(deleteIf(client, ids, new long[] {7, 8, 9}).changed()).isEqualTo(5);
             assertThat(idsAndVersions(sentTo(1))).containsExactly(GROUP_1_IDS[0], 8L);
             assertThat(idsAndVersions(sentTo(2))).containsExactly(GROUP_2_IDS[1], 7L, GROUP_2_IDS[0], 9L);
             cluster.requests.clear();
-            assertThat(client.delete(WORDS, ids).changed()).isEqualTo(5);
+            assertThat(delete(client, ids).changed()).isEqualTo(5);
             assertThat(idsAndVersions(sentTo(1))).containsExactly(GROUP_1_IDS[0], PointBatch.ANY_VERSION);
         }
     }
@@ -134,7 +138,7 @@ class ScatterGatherScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = connect(8)) {
-            assertThatThrownBy(() -> client.upsert(WORDS, twoGroupBatch()))
+            assertThatThrownBy(() -> client.bulk().upsert(WORDS, twoGroupBatch()))
                     .hasMessageContaining("1 of the 2 groups involved in the write committed")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.VERSION_MISMATCH));
@@ -151,10 +155,10 @@ class ScatterGatherScenario extends ClientFixture {
                     isFirst ? GroupFrames.page(request, 1, GROUP_1_IDS) : GroupFrames.page(request, 2, GROUP_2_IDS[0]));
         };
         try (GrapeClient client = connect(8)) {
-            GetResult fetched = client.get(
-                    WORDS, new long[] {GROUP_1_IDS[0], GROUP_2_IDS[0], GROUP_1_IDS[1]}, false, Consistency.LOCAL);
+            Fetched fetched =
+                    get(client, new long[] {GROUP_1_IDS[0], GROUP_2_IDS[0], GROUP_1_IDS[1]}, false, Consistency.LOCAL);
             assertThat(fetched.points())
-                    .extracting(StoredPoint::version)
+                    .extracting(Hit::version)
                     .containsExactly(GROUP_1_IDS[0] * 10, GROUP_2_IDS[0] * 10, GROUP_1_IDS[1] * 10);
             assertThat(fetched.positions()).containsExactlyInAnyOrder(new Position(1, 51), new Position(2, 52));
         }
@@ -181,14 +185,14 @@ class ScatterGatherScenario extends ClientFixture {
         cluster.script =
                 (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
         try (GrapeClient client = connect(8)) {
-            SearchResult result = client.search(WORDS, new float[] {1, 2}, 2, Consistency.LINEARIZABLE);
-            assertThat(result.hits()).containsExactly(new SearchHit(0, 1, 0.9f, 10), new SearchHit(0, 3, 0.5f, 30));
+            Found result = search(client, new float[] {1, 2}, 2, Consistency.LINEARIZABLE);
+            assertThat(result.hits()).containsExactly(hit(1, 0.9f, 10), hit(3, 0.5f, 30));
             assertThat(result.scanned()).isEqualTo(30);
             assertThat(result.exact()).isFalse();
             assertThat(result.ef()).isEqualTo(32);
             assertThat(result.positions()).containsExactlyInAnyOrder(new Position(1, 41), new Position(2, 42));
             cluster.script = FakeNode::acknowledge;
-            assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
+            assertThatThrownBy(() -> search(client, new float[] {1, 2}, 2, Consistency.LOCAL))
                     .hasMessageContaining("expected reply template")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
@@ -205,10 +209,10 @@ class ScatterGatherScenario extends ClientFixture {
             // Warm up the connection so that its setup does not count against the deadline.
             cluster.script =
                     (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
-            client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL);
+            search(client, new float[] {1, 2}, 2, Consistency.LOCAL);
             cluster.requests.clear();
             cluster.script = (node, request) -> serveSearch(node, request, incompleteCoverage);
-            assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
+            assertThatThrownBy(() -> search(client, new float[] {1, 2}, 2, Consistency.LOCAL))
                     .hasMessageContaining("group 1 served different shards")
                     .isInstanceOfSatisfying(
                             GrapeException.class,
@@ -224,7 +228,7 @@ class ScatterGatherScenario extends ClientFixture {
                         ? incompleteCoverage
                         : ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
-            SearchResult result = client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL);
+            Found result = search(client, new float[] {1, 2}, 2, Consistency.LOCAL);
             assertThat(result.positions()).containsExactlyInAnyOrder(new Position(1, 41), new Position(2, 42));
         }
     }
@@ -242,7 +246,7 @@ class ScatterGatherScenario extends ClientFixture {
         };
         try (GrapeClient client = GrapeClient.connect(
                 configWithoutResends().requestTimeout(Duration.ofSeconds(1)).build())) {
-            assertThatThrownBy(() -> client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL))
+            assertThatThrownBy(() -> search(client, new float[] {1, 2}, 2, Consistency.LOCAL))
                     .hasMessageContaining("an earlier attempt was rejected: group 1 served different shards")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMED_OUT));
@@ -285,7 +289,7 @@ class ScatterGatherScenario extends ClientFixture {
                 .maxInFlight(1)
                 .requestTimeout(Duration.ofMillis(50))
                 .build())) {
-            assertThatThrownBy(() -> client.upsert(WORDS, twoGroupBatch()))
+            assertThatThrownBy(() -> client.bulk().upsert(WORDS, twoGroupBatch()))
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION));
             assertThat(client.inFlight()).isZero();
@@ -308,7 +312,7 @@ class ScatterGatherScenario extends ClientFixture {
             for (int i = 0; i < 20; i++) {
                 threads.add(Thread.startVirtualThread(() -> {
                     try {
-                        client.search(WORDS, new float[] {1, 2}, 3, Consistency.LINEARIZABLE);
+                        search(client, new float[] {1, 2}, 3, Consistency.LINEARIZABLE);
                     } catch (GrapeException expected) {
                         failures.incrementAndGet();
                     }
@@ -328,8 +332,8 @@ class ScatterGatherScenario extends ClientFixture {
         cluster.script =
                 (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
         try (GrapeClient client = connect(1)) {
-            SearchResult result = client.search(WORDS, new float[] {1, 2}, 2, Consistency.LINEARIZABLE);
-            assertThat(result.hits()).extracting(SearchHit::idLow).containsExactly(1L, 3L);
+            Found result = search(client, new float[] {1, 2}, 2, Consistency.LINEARIZABLE);
+            assertThat(result.hits()).extracting(hit -> hit.id().low()).containsExactly(1L, 3L);
         }
     }
 
@@ -349,7 +353,15 @@ class ScatterGatherScenario extends ClientFixture {
 
     @Test
     void singleGroupCallbacksDoNotAllocateOnTheCallingThread() {
-        cluster.script = FakeNode::acknowledge;
+        cluster.script = (node, request) -> {
+            if (request.isWrite()) {
+                node.acknowledge(request);
+            } else {
+                node.reply(
+                        request,
+                        ReplyFrames.search(request.sessionId(), request.correlationId(), new long[1], new float[1]));
+            }
+        };
         startNodes(1);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         PointBatch batch = batch(1, 2);
@@ -365,6 +377,7 @@ class ScatterGatherScenario extends ClientFixture {
                         && callbacks.search(WORDS, query, 1, Consistency.LOCAL, outcomes);
                 minAllocated = Math.min(minAllocated, threads.getCurrentThreadAllocatedBytes() - before);
                 assertThat(isSent).isTrue();
+                Wait.until("both replies", () -> client.inFlight() == 0);
             }
         }
         assertThat(minAllocated).isZero();

@@ -6,8 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.grape.client.UpdateException.Part;
-import io.grape.client.UpdateException.Status;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.UpdateException;
+import io.grape.client.collection.UpdateException.Part;
+import io.grape.client.collection.UpdateException.Status;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.feed.Change;
+import io.grape.client.internal.call.UpdateWrite;
+import io.grape.client.internal.routing.Splitter;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
@@ -27,7 +33,6 @@ import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +40,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -102,7 +106,7 @@ class UpdateScenario extends ClientFixture {
                 cluster.table = TABLE.withOwner(0, 3 - TABLE.groupOf(0));
             };
 
-            UpdateResult result = client.on(WORDS)
+            WriteResult result = client.on(WORDS)
                     .update(
                             INCREMENT_ALL,
                             Update.upsert(points(ids, 4_000)),
@@ -144,16 +148,21 @@ class UpdateScenario extends ClientFixture {
         List<Point> points = points(GroupFrames.idsOf(WORDS.id(), 2, 3), 10);
         try (GrapeClient client = connect(config -> {})) {
             client.acknowledgeThrough(0);
-            assertThat(client.sequenced().upsertAsync(WORDS, points, 5).join().position())
+            assertThat(client.bulk()
+                            .sequenced()
+                            .upsertAsync(WORDS, points, 5)
+                            .join()
+                            .position())
                     .isEqualTo(new Position(2, 1));
             List<Point> spread = points(LongStream.range(0, 100).toArray(), 10);
             assertThat(catchThrowableOfType(
                                     GrapeException.class,
-                                    () -> client.sequenced().upsertAsync(WORDS, spread, 6))
+                                    () -> client.bulk().sequenced().upsertAsync(WORDS, spread, 6))
                             .code())
                     .isEqualTo(ErrorCode.NOT_OWNER);
             cluster.script = (node, request) -> node.reject(request, ErrorCode.NOT_OWNER, 0, -1);
-            assertThat(client.sequenced()
+            assertThat(client.bulk()
+                            .sequenced()
                             .upsertAsync(WORDS, points, 7)
                             .handle((result, error) -> ((GrapeException) error).code())
                             .join())
@@ -267,13 +276,10 @@ class UpdateScenario extends ClientFixture {
     @Test
     void sharedPayloadIsNotRepeatedAndOversizedOperationIsRejected() {
         Selector many = ids(GroupFrames.idsOf(WORDS.id(), 1, 100));
-        Function<Update, ArrayDeque<UpdateSplitter.Part>> split = update -> UpdateSplitter.split(
-                        List.of(update), new BitSet(), WORDS.id(), TABLE, MessageLimits.MAX_REQUEST_BYTES)
-                .get(1);
 
-        assertThat(split.apply(Update.setPayload(many, Map.of("v", "x".repeat(1 << 20)))))
-                .hasSize(1);
-        assertThatThrownBy(() -> split.apply(Update.append(many, "v", "x".repeat(9 << 20))))
+        assertThat(countParts(List.of(Update.setPayload(many, Map.of("v", "x".repeat(1 << 20))))))
+                .isOne();
+        assertThatThrownBy(() -> countParts(List.of(Update.append(many, "v", "x".repeat(9 << 20)))))
                 .hasMessageContaining("but the maximum is");
     }
 
@@ -283,15 +289,11 @@ class UpdateScenario extends ClientFixture {
         Update delete = Update.delete(ids(ids));
         Update large = Update.upsert(points(ids, 1 << 20));
         Update heapHungry = Update.setPayload(ids(ids), Map.of("v", Collections.nCopies(200_000, List.of())));
-        Function<List<Update>, Integer> parts = updates -> UpdateSplitter.split(
-                        updates, new BitSet(), WORDS.id(), TABLE, MessageLimits.MAX_REQUEST_BYTES)
-                .get(1)
-                .size();
 
-        assertThat(parts.apply(List.of(delete, large))).isEqualTo(1);
-        assertThat(parts.apply(List.of(large))).isEqualTo(3);
-        assertThat(parts.apply(List.of(large, large, large))).isEqualTo(9);
-        assertThat(parts.apply(List.of(heapHungry, heapHungry))).isEqualTo(2);
+        assertThat(countParts(List.of(delete, large))).isEqualTo(1);
+        assertThat(countParts(List.of(large))).isEqualTo(3);
+        assertThat(countParts(List.of(large, large, large))).isEqualTo(9);
+        assertThat(countParts(List.of(heapHungry, heapHungry))).isEqualTo(2);
     }
 
     @Test
@@ -306,6 +308,20 @@ class UpdateScenario extends ClientFixture {
                     .extracting(Change::batch)
                     .containsExactly(new Change.Batch(
                             List.of(Update.delete(ids(1))), applied.getFirst().shards()));
+        }
+    }
+
+    /** Divides operations for a node with the default message limit. */
+    private int countParts(List<Update> operations) {
+        if (nodes.isEmpty()) {
+            cluster.table = TABLE;
+            cluster.maxMessageLength = MessageLimits.MAX_REQUEST_BYTES;
+            startNodes(1);
+        }
+        try (GrapeClient client = GrapeClient.connect(config().build())) {
+            return UpdateWrite.of(WORDS, operations, TABLE)
+                    .split(new Splitter(client.router(), false))
+                    .size();
         }
     }
 }

@@ -19,6 +19,10 @@ import io.grape.codecs.sbe.JoinReplyDecoder;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MoveShardDecoder;
+import io.grape.codecs.sbe.NamedDeleteDecoder;
+import io.grape.codecs.sbe.NamedGetDecoder;
+import io.grape.codecs.sbe.NamedSearchDecoder;
+import io.grape.codecs.sbe.NamedUpsertDecoder;
 import io.grape.codecs.sbe.PlacementQueryDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
 import io.grape.codecs.sbe.QueryDecoder;
@@ -101,7 +105,47 @@ public enum Operation {
             Merge.TOP_K,
             "search"),
 
-    /** Finds the nearest neighbours of several vectors. */
+    /** The compact form of an {@link #UPDATE} that upserts; see {@link #plain}. */
+    NAMED_UPSERT(
+            NamedUpsertDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.WRITE,
+            Routing.BY_POINT,
+            Merge.SUM,
+            "upsert"),
+
+    /** The compact form of an {@link #UPDATE} that deletes by id. */
+    NAMED_DELETE(
+            NamedDeleteDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.WRITE,
+            Routing.BY_POINT,
+            Merge.SUM,
+            "delete"),
+
+    /** The compact form of a {@link #QUERY} that reads by id. */
+    NAMED_GET(
+            NamedGetDecoder.TEMPLATE_ID,
+            GetReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.BY_POINT,
+            Merge.REQUEST_ORDER,
+            "get"),
+
+    /** The compact form of a {@link #QUERY} for the nearest neighbours of one vector. */
+    NAMED_SEARCH(
+            NamedSearchDecoder.TEMPLATE_ID,
+            QueryReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ALL_SHARDS,
+            Merge.CONCATENATE,
+            "search"),
+
+    /** Finds the nearest neighbours of several vectors, for clients of release 0.2.0. */
     SEARCH_BATCH(
             SearchBatchDecoder.TEMPLATE_ID,
             SearchBatchReplyDecoder.TEMPLATE_ID,
@@ -424,7 +468,23 @@ public enum Operation {
     public int minFeatureVersion() {
         return switch (this) {
             case COMPACT_COLLECTION, IMPORT_ROWS -> FeatureVersion.MAINTENANCE;
+            case NAMED_UPSERT, NAMED_DELETE -> FeatureVersion.RELEASE_0_3;
             default -> FeatureVersion.INITIAL;
+        };
+    }
+
+    /**
+     * Returns the operation whose message this one extends with more fixed fields, or else this one. Both share the plain
+     * operation's decoder and handler.
+     */
+    @HotPath
+    public Operation plain() {
+        return switch (this) {
+            case NAMED_UPSERT -> UPSERT;
+            case NAMED_DELETE -> DELETE;
+            case NAMED_GET -> GET;
+            case NAMED_SEARCH -> SEARCH;
+            default -> this;
         };
     }
 

@@ -28,6 +28,9 @@ public enum RequestField {
     GROUP_ID("groupId"),
     /** The target collection. */
     COLLECTION_ID("collectionId"),
+
+    /** The hash of a name or alias that the target collection must still have. */
+    NAME_HASH("nameHash"),
     /** The read's consistency level. */
     CONSISTENCY("consistency");
 

@@ -23,6 +23,9 @@ public final class RequestView {
     /** The {@link #groupId} of a request that leaves the choice of group to the server. */
     public static final int NO_GROUP = Integer.MIN_VALUE;
 
+    /** The {@link #nameHash} of a request that refers to its collection by id alone. */
+    public static final long ANY_NAME = 0;
+
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private Operation operation = Operation.STATUS;
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
@@ -66,7 +69,9 @@ public final class RequestView {
     /** Points the operation's generated decoder at the start of this request and returns it. */
     @HotPath
     public <D extends MessageDecoderFlyweight> D decode(D decoder) {
-        assert decoder.sbeTemplateId() == operation.templateId() : "wrong decoder for " + operation;
+        assert decoder.sbeTemplateId() == operation.templateId()
+                        || decoder.sbeTemplateId() == operation.plain().templateId()
+                : "wrong decoder for " + operation;
         decoder.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH, blockLength, version);
         return decoder;
     }
@@ -178,6 +183,12 @@ public final class RequestView {
     @HotPath
     public int collectionId() {
         return getInt(RequestField.COLLECTION_ID);
+    }
+
+    /** Returns the hash of a name or alias that the collection must still have, or {@link #ANY_NAME}. */
+    @HotPath
+    public long nameHash() {
+        return has(RequestField.NAME_HASH) ? getLong(RequestField.NAME_HASH) : ANY_NAME;
     }
 
     /** Returns the read's consistency level. */

@@ -10,6 +10,7 @@ import io.grape.codecs.schema.Schema.Field;
 import io.grape.codecs.schema.Schema.Message;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -78,6 +79,24 @@ class OperationTest {
         if (operation.kind() == Kind.WRITE) {
             assertThat(Role.READ.allows(operation.templateId())).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "NAMED_.*")
+    void namedMessageOnlyAppendsFixedFieldsToItsPlainMessage(Operation operation) {
+        Message named = message(operation.templateId());
+        Message plain = message(operation.plain().templateId());
+
+        assertThat(layout(named)).startsWith(layout(plain) + "nameHash:int64 ");
+        assertThat(named.groups().stream().map(OperationTest::layout))
+                .isEqualTo(plain.groups().stream().map(OperationTest::layout).toList());
+        assertThat(named.data()).hasSameSizeAs(plain.data());
+    }
+
+    private static String layout(Message block) {
+        return block.fields().stream()
+                .map(field -> field.name() + ":" + field.type() + " ")
+                .collect(Collectors.joining());
     }
 
     private static Message message(int templateId) {

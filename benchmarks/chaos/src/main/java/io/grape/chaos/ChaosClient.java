@@ -1,16 +1,16 @@
 package io.grape.chaos;
 
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
+import io.grape.client.CallbackClient;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.StoredPoint;
-import io.grape.client.WriteResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.linearizability.history.Call;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
@@ -59,6 +59,7 @@ final class ChaosClient implements Runnable {
 
     private final int clientId;
     private final GrapeClient client;
+    private final CallbackClient callbacks;
     private final CollectionInfo collection;
     private final SharedState shared;
     private final RandomGenerator random;
@@ -174,6 +175,7 @@ final class ChaosClient implements Runnable {
                 .connectTimeout(Duration.ofMinutes(1))
                 .attemptTimeout(Duration.ofMillis(300))
                 .build());
+        this.callbacks = client.callbacks(TIMEOUT);
         this.collection = client.collection(collection);
     }
 
@@ -215,12 +217,12 @@ final class ChaosClient implements Runnable {
             batch.ifVersion(expectedVersion);
         }
         int id = history.upsert(clientId, 0, key, value, expectedVersion, System.nanoTime());
-        write(id, key, () -> client.upsert(collection, batch), true);
+        write(id, key, () -> client.bulk().upsert(collection, batch), true);
     }
 
     private void delete(long key) {
         int id = history.delete(clientId, 0, key, Call.ANY_VERSION, System.nanoTime());
-        write(id, key, () -> client.delete(collection, key), false);
+        write(id, key, () -> client.on(collection).delete(key), false);
     }
 
     private void write(int id, long key, Supplier<WriteResult> request, boolean isUpsert) {
@@ -260,7 +262,7 @@ final class ChaosClient implements Runnable {
     private void writeLedgerPoint() {
         int value = shared.nextValue();
         long id = shared.ledgerId(value);
-        WriteResult result = client.upsert(collection, new PointBatch(DIMENSION).add(id, vector(value)));
+        WriteResult result = client.on(collection).upsert(Point.of(id, vector(value)));
         ledger.put(id, new LedgerEntry(result.position().index(), value));
         onWriteAcknowledged(result, System.nanoTime());
     }
@@ -273,33 +275,21 @@ final class ChaosClient implements Runnable {
                 ? history.read(clientId, 0, key, System.nanoTime())
                 : history.readAt(
                         clientId, 0, key, owner.versionAt(consistency.minPosition(owner.groupId())), System.nanoTime());
-        GetResult result = isLinearizable
-                ? client.get(collection, new long[] {key}, true, consistency)
-                : readFromRandomReplica(owner.groupId(), key, consistency);
-        StoredPoint point = result.points().getFirst();
-        recordRead(history, id, point, owner.versionAt(result.position()));
-        versions.put(key, point.isPresent() ? point.version() : Call.ABSENT_VERSION);
+        CallbackClient target = isLinearizable ? callbacks : callbacks.onNode(randomReplica(owner.groupId()));
+        PointRead read = PointRead.of(target, collection, key, consistency);
+        read.record(history, id, owner);
+        versions.put(key, read.version());
         shared.responseCount.incrementAndGet();
     }
 
-    static void recordRead(HistoryRecorder history, int id, StoredPoint point, long position) {
-        if (point.isPresent() && point.vector() != null) {
-            history.found(id, point.version(), (long) point.vector()[0], position, System.nanoTime());
-        } else {
-            history.missing(id, position, System.nanoTime());
-        }
-    }
-
-    private GetResult readFromRandomReplica(int groupId, long key, Consistency consistency) {
+    private int randomReplica(int groupId) {
         List<Integer> members = client.memberIds().stream()
                 .filter(node -> client.shards().table().isMember(groupId, node))
                 .toList();
         if (members.isEmpty()) {
             throw new GrapeException(ErrorCode.NOT_OWNER, "group " + groupId + " has no known member");
         }
-        return client.node(members.get(random.nextInt(members.size())))
-                .getAsync(collection, new long[] {key}, true, consistency)
-                .join();
+        return members.get(random.nextInt(members.size()));
     }
 
     /** Returns the highest contended key up to and including the current epoch. */

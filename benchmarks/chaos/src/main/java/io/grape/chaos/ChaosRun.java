@@ -2,13 +2,14 @@ package io.grape.chaos;
 
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.ReplicaPlacement;
-import io.grape.client.StoredPoint;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.PlacementSettings;
 import io.grape.shards.ShardTable;
@@ -437,10 +438,9 @@ public final class ChaosRun {
                     .toArray();
             for (int from = 0; from < ids.length; from += batchSize) {
                 long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + batchSize));
-                for (StoredPoint point :
-                        monitorClient.node(node).get(collection, batch, true).points()) {
-                    check.verify(node, point);
-                }
+                RetrieveRequest request = RetrieveRequest.of(batch).withVectors(VectorSelector.ALL);
+                check.verify(
+                        node, batch, monitorClient.on(collection).onNode(node).retrieve(request));
             }
         }
         violations.addAll(check.violations());

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.ClientConfig;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
-import io.grape.client.StoredPoint;
+import io.grape.client.admin.NodeStatus;
 import io.grape.codecs.GrapeException;
+import io.grape.model.query.Hit;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.testbed.FaultyCluster;
 import java.time.Duration;
@@ -129,19 +129,18 @@ final class FigureEight {
                 .mapToLong(Long::longValue)
                 .toArray();
         try {
-            GetResult result = client.node(node)
-                    .getAsync(largePoints.collection(), ids, false, Consistency.LOCAL)
-                    .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-            for (StoredPoint point : result.points()) {
-                if (point.isPresent()) {
-                    ledger.put(
-                            point.id(),
-                            new ChaosClient.LedgerEntry(
-                                    OwnedShards.indexOf(point.version()), requireNonNull(points.get(point.id()))));
-                }
+            List<Hit> visible = client.on(largePoints.collection())
+                    .onNode(node)
+                    .withTimeout(READ_TIMEOUT)
+                    .retrieve(RetrieveRequest.of(ids).withPayload(PayloadSelector.NONE));
+            for (Hit hit : visible) {
+                long id = hit.id().number();
+                ledger.put(
+                        id,
+                        new ChaosClient.LedgerEntry(
+                                OwnedShards.indexOf(hit.version()), requireNonNull(points.get(id))));
             }
-            return result.presentCount() > 0;
+            return !visible.isEmpty();
         } catch (GrapeException | CompletionException e) {
             return false;
         }

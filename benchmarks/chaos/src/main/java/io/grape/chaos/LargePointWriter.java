@@ -1,8 +1,8 @@
 package io.grape.chaos;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.testbed.RandomPayload;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -27,7 +27,8 @@ record LargePointWriter(CollectionInfo collection, Map<Long, ChaosClient.LedgerE
         long id = point.getKey();
         int value = point.getValue();
         PointBatch batch = new PointBatch(ChaosClient.DIMENSION).add(id, ChaosClient.vector(value), PAYLOAD);
-        return client.upsertAsync(collection, batch)
+        return client.bulk()
+                .upsertAsync(collection, batch)
                 .thenAccept(result -> ledger.put(
                         id, new ChaosClient.LedgerEntry(result.position().index(), value)));
     }

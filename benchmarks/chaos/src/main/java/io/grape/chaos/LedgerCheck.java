@@ -1,6 +1,7 @@
 package io.grape.chaos;
 
-import io.grape.client.StoredPoint;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
 import io.grape.store.ownership.OwnedShards;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Compares the points that nodes return with a ledger, all of whose ids must be read. Not thread-safe. */
 final class LedgerCheck {
@@ -20,16 +22,20 @@ final class LedgerCheck {
         this.unchecked = new TreeSet<>(ledger.keySet());
     }
 
-    void verify(int node, StoredPoint point) {
-        ChaosClient.LedgerEntry expected = Objects.requireNonNull(ledger.get(point.id()));
-        unchecked.remove(point.id());
-        float[] vector = point.vector();
-        if (vector == null) {
-            mismatches.add("point " + point.id() + " was acknowledged or read but is missing on node " + node);
-        } else if (OwnedShards.indexOf(point.version()) != expected.version() || vector[0] != expected.value()) {
-            mismatches.add(
-                    "point " + point.id() + " on node " + node + " has the wrong version or value: found version "
-                            + point.version() + ", expected " + expected.version());
+    /** Checks the points that a node returned for the given ids. */
+    void verify(int node, long[] ids, List<Hit> hits) {
+        Map<PointId, Hit> found = hits.stream().collect(Collectors.toMap(Hit::id, hit -> hit));
+        for (long id : ids) {
+            ChaosClient.LedgerEntry expected = Objects.requireNonNull(ledger.get(id));
+            unchecked.remove(id);
+            Hit hit = found.get(PointId.of(id));
+            if (hit == null) {
+                mismatches.add("point " + id + " was acknowledged or read but is missing on node " + node);
+            } else if (OwnedShards.indexOf(hit.version()) != expected.version()
+                    || hit.vector()[0] != expected.value()) {
+                mismatches.add("point " + id + " on node " + node + " has the wrong version or value: found version "
+                        + hit.version() + ", expected " + expected.version());
+            }
         }
     }
 

@@ -1,7 +1,7 @@
 package io.grape.chaos;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.shards.ShardTable;
 import io.grape.testbed.FaultyCluster;

@@ -1,10 +1,10 @@
 package io.grape.chaos;
 
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
+import io.grape.client.CallbackClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.GrapeException;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
 import java.time.Duration;
@@ -24,6 +24,7 @@ final class PinnedReader implements Runnable {
 
     private final int clientId;
     private final GrapeClient client;
+    private final CallbackClient callbacks;
     private final CollectionInfo collection;
     private final ChaosClient.SharedState shared;
     private final RandomGenerator random;
@@ -50,6 +51,7 @@ final class PinnedReader implements Runnable {
                 .requestTimeout(TIMEOUT)
                 .attemptTimeout(TIMEOUT)
                 .build());
+        this.callbacks = client.callbacks(TIMEOUT);
     }
 
     @Override
@@ -61,10 +63,8 @@ final class PinnedReader implements Runnable {
             int id = history.read(clientId, 0, key, System.nanoTime());
             ShardOwner owner = ShardOwner.of(client, collection, key);
             try {
-                GetResult result = client.node(node)
-                        .getAsync(collection, new long[] {key}, true, Consistency.LINEARIZABLE)
-                        .join();
-                ChaosClient.recordRead(history, id, result.points().getFirst(), owner.versionAt(result.position()));
+                PointRead.of(callbacks.onNode(node), collection, key, Consistency.LINEARIZABLE)
+                        .record(history, id, owner);
             } catch (GrapeException | CompletionException e) {
                 // The read remains incomplete in the history, where it imposes no constraint.
                 LockSupport.parkNanos(PAUSE_NS);

@@ -1,13 +1,14 @@
 package io.grape.chaos;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
 import io.grape.codecs.GrapeException;
+import io.grape.model.Point;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.testbed.FaultyCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,9 +66,9 @@ final class RecoveryCheck {
         Map.Entry<Long, Integer> point = shared.newPoint(shard);
         String step = "write";
         try {
-            PointBatch batch =
-                    new PointBatch(ChaosClient.DIMENSION).add(point.getKey(), ChaosClient.vector(point.getValue()));
-            Position position = client.upsert(collection, batch).position();
+            CollectionClient points = client.on(collection);
+            Position position = points.upsert(Point.of(point.getKey(), ChaosClient.vector(point.getValue())))
+                    .position();
             step = "read the placement";
             ReplicaPlacement placement = client.admin().placement();
             for (int node = 1; node <= cluster.size(); node++) {
@@ -79,11 +80,8 @@ final class RecoveryCheck {
                     continue;
                 }
                 step = "read its write from node " + node;
-                GetResult result = client.node(node)
-                        .getAsync(
-                                collection, new long[] {point.getKey()}, false, Consistency.atLeast(List.of(position)))
-                        .join();
-                if (result.presentCount() == 0) {
+                CollectionClient replica = points.onNode(node).withConsistency(Consistency.atLeast(position));
+                if (replica.retrieve(RetrieveRequest.of(point.getKey())).isEmpty()) {
                     return Optional.of("cannot find its write on node " + node);
                 }
             }

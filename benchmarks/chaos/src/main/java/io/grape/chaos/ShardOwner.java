@@ -1,8 +1,8 @@
 package io.grape.chaos;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.Position;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Position;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.linearizability.history.Outcome;
 import io.grape.store.ownership.OwnedShards;

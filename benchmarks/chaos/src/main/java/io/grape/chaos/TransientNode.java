@@ -2,7 +2,7 @@ package io.grape.chaos;
 
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.testbed.FaultyCluster;
 import java.io.IOException;

@@ -2,7 +2,9 @@ package io.grape.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.StoredPoint;
+import io.grape.model.Point;
+import io.grape.model.query.Hit;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -12,19 +14,27 @@ class LedgerCheckTest {
 
     @Test
     void everyPointMustBeChecked() {
-        check.verify(1, new StoredPoint(0, 1, 5, new float[] {10}, null));
+        verify(1, 1, 5, 10);
         assertThat(check.violations()).singleElement().asString().contains("1 of 2", "point 2");
 
-        check.verify(3, new StoredPoint(0, 2, 6, new float[] {20}, null));
+        verify(3, 2, 6, 20);
         assertThat(check.violations()).isEmpty();
     }
 
     @Test
     void missingAndWrongPointsAreViolations() {
-        check.verify(1, new StoredPoint(0, 1, StoredPoint.ABSENT, null, null));
-        check.verify(1, new StoredPoint(0, 2, 6, new float[] {21}, null));
-        check.verify(2, new StoredPoint(0, 2, 7, new float[] {20}, null));
+        check.verify(1, new long[] {1}, List.of());
+        verify(1, 2, 6, 21);
+        verify(2, 2, 7, 20);
 
         assertThat(check.violations()).hasSize(3);
+    }
+
+    private void verify(int node, long id, long version, float value) {
+        Point point = Point.of(id, new float[] {value});
+        check.verify(
+                node,
+                new long[] {id},
+                List.of(new Hit(point.id(), version, 0, point.payload(), point.vectors(), null)));
     }
 }

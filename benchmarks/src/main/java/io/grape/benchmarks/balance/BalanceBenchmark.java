@@ -7,7 +7,7 @@ import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Scrape;
 import io.grape.benchmarks.report.Report;
 import io.grape.client.ClientConfig;
-import io.grape.client.Consistency;
+import io.grape.client.collection.Consistency;
 import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.nio.file.Path;

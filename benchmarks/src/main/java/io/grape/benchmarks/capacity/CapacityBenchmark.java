@@ -12,7 +12,7 @@ import io.grape.benchmarks.vectors.data.LatentVectors;
 import io.grape.cli.OptionRules;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionClient;
-import io.grape.client.QueryResult;
+import io.grape.client.collection.QueryResult;
 import io.grape.model.Point;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;

@@ -7,7 +7,7 @@ import io.grape.benchmarks.report.Report;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.NodeStatus;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.FaultyCluster;
 import java.io.IOException;

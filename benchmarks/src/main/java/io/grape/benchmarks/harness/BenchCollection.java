@@ -1,7 +1,7 @@
 package io.grape.benchmarks.harness;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.Consistency;
+import io.grape.client.collection.Consistency;
 import io.grape.model.Point;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

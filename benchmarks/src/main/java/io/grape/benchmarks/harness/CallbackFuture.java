@@ -1,8 +1,8 @@
 package io.grape.benchmarks.harness;
 
-import io.grape.client.HitCursor;
-import io.grape.client.SearchCallback;
-import io.grape.client.WriteCallback;
+import io.grape.client.callback.HitCursor;
+import io.grape.client.callback.SearchCallback;
+import io.grape.client.callback.WriteCallback;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.harness;
 
 import io.grape.benchmarks.vectors.data.VectorSet;
-import io.grape.client.QueryResult;
+import io.grape.client.collection.QueryResult;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.query.PayloadSelector;

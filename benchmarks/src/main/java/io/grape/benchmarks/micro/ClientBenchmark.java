@@ -3,15 +3,15 @@ package io.grape.benchmarks.micro;
 import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.client.CallbackClient;
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetCallback;
 import io.grape.client.GrapeClient;
-import io.grape.client.HitCursor;
-import io.grape.client.PointBatch;
-import io.grape.client.PointCursor;
-import io.grape.client.SearchCallback;
-import io.grape.client.WriteCallback;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.GetCallback;
+import io.grape.client.callback.HitCursor;
+import io.grape.client.callback.PointCursor;
+import io.grape.client.callback.SearchCallback;
+import io.grape.client.callback.WriteCallback;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.process.Directories;
@@ -79,7 +79,7 @@ public class ClientBenchmark {
         for (long id : ids) {
             batch.add(id, vector);
         }
-        int groups = client.upsert(collection, batch).positions().size();
+        int groups = client.bulk().upsert(collection, batch).positions().size();
         if (groups != GROUPS) {
             tearDown();
             throw new IllegalStateException("the batch spans " + groups + " groups, expected " + GROUPS);

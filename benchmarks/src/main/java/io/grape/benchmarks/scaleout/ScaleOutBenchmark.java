@@ -10,7 +10,7 @@ import io.grape.benchmarks.report.Report;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.Hit;

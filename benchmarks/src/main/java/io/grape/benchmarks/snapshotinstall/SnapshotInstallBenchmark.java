@@ -12,7 +12,7 @@ import io.grape.benchmarks.report.Report;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.NodeStatus;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;

@@ -276,11 +276,6 @@ public final class ClientCore implements AutoCloseable {
         }
     }
 
-    /** Sets the handler for requests that must be split again after a shard migration. */
-    public void resplitter(RequestResplitter resplitter) {
-        slotRouter.resplitter(resplitter);
-    }
-
     /** Returns the current time, in nanoseconds, of the clock used for deadlines. */
     public long nanoTime() {
         return clock.nanoTime();
@@ -346,6 +341,11 @@ public final class ClientCore implements AutoCloseable {
     /** Returns the maximum request size that the cluster accepts, in bytes. */
     public int maxMessageLength() {
         return view.maxMessageLength();
+    }
+
+    /** Returns the highest feature version that a node has reported as active, or 0 if none has reported yet. */
+    public int featureVersion() {
+        return view.featureVersion();
     }
 
     /** Returns the maximum number of points per write. */

@@ -116,6 +116,7 @@ final class ReplyAdapter implements MessageHandler {
     private void onStatus(DirectBuffer buffer, int offset, int length) {
         statusReply.wrapAndApplyHeader(buffer, offset, header);
         requests.onKnownIndex(statusReply.groupId(), statusReply.appliedIndex());
+        sessions.onFeatureVersion(statusReply.activeFeatureVersion());
         if (statusReply.groupId() == LeaderCache.METADATA_GROUP) {
             sessions.onStatus(
                     statusReply.sessionId(),

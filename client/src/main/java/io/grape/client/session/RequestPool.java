@@ -72,8 +72,7 @@ final class RequestPool {
             slot.credential.release(1);
             slot.credential = null;
         }
-        slot.attachment = null;
-        slot.requiredShards = 0;
+        slot.resplitter = null;
         slot.state = RequestSlot.State.FREE;
         free.offer(slot);
         permits.release();

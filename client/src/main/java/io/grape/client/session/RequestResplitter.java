@@ -1,10 +1,9 @@
 package io.grape.client.session;
 
 import org.agrona.DirectBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a single-group request using the latest shard table, after a migration has spread its shards over several
+ * Splits a single-group write using the latest shard table, after a migration has spread its shards over several
  * groups. Called on the polling thread.
  */
 @FunctionalInterface
@@ -12,18 +11,9 @@ public interface RequestResplitter {
     /**
      * Resubmits a request that has had no effect so far, and takes responsibility for completing its handler.
      *
-     * @param request the request frame, including its header; valid only during this call
-     * @param target a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}
-     * @param attachment the value passed to {@link RequestSlot#attach}
-     * @param credential the request's own API key, if any
+     * @param request the request frame, including its header
      * @param handler receives the outcome
      * @param timeoutNs time remaining until the request's deadline
      */
-    void resplit(
-            DirectBuffer request,
-            int target,
-            Object attachment,
-            @Nullable Credential credential,
-            ReplyHandler handler,
-            long timeoutNs);
+    void resplit(DirectBuffer request, ReplyHandler handler, long timeoutNs);
 }

@@ -43,11 +43,8 @@ public final class RequestSlot {
     int target;
     int groupId;
 
-    /** Number of shards that the reply to a single-group search must cover, or 0 to skip the check. */
-    int requiredShards;
-
     @Nullable
-    Object attachment;
+    RequestResplitter resplitter;
 
     @Nullable
     ReplyHandler handler;
@@ -111,14 +108,9 @@ public final class RequestSlot {
         return buffer;
     }
 
-    /** Attaches context for the {@link RequestResplitter}. Call this before submitting the slot. */
-    public void attach(Object value) {
-        attachment = value;
-    }
-
-    /** Requires the search reply to cover exactly {@code count} shards. Call this before submitting the slot. */
-    public void requireShards(int count) {
-        requiredShards = count;
+    /** Sets what divides this write if a migration spreads its points. Call this before submitting the slot. */
+    public void resplitter(RequestResplitter value) {
+        resplitter = value;
     }
 
     /** Sets the request's own API key, from whose quota the slot was reserved. Call this before submitting the slot. */

@@ -304,10 +304,6 @@ final class RequestTracker implements SessionPool.Listener {
             strayReplies.getAndIncrement();
             return;
         }
-        if (!SlotRouter.coversRequiredShards(slot, templateId, buffer, offset)) {
-            slotRouter.resplit(slot, this, nowNs);
-            return;
-        }
         ReplyHandler handler = slot.requireHandler();
         finish(slot);
         handler.onReply(templateId, buffer, offset, length);

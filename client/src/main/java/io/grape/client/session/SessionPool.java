@@ -250,7 +250,7 @@ final class SessionPool {
         if (leaderChanged) {
             notifyLeaderChanged(LeaderCache.METADATA_GROUP);
         }
-        session.requestRoutes();
+        session.ping();
         view.firstSession.complete(nodeId);
     }
 
@@ -367,6 +367,10 @@ final class SessionPool {
         if (listener != null) {
             listener.onLeaderChanged(groupId);
         }
+    }
+
+    void onFeatureVersion(int active) {
+        view.onFeatureVersion(active);
     }
 
     /** Installs a shard table if it is newer than the current one. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.GrapeClient;
 import io.grape.client.ReplyFrames;
+import io.grape.client.TestClients;
 import io.grape.client.session.SimulatedClient.Outcome;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.DropCollectionDecoder;
@@ -232,7 +233,7 @@ class SharedSessionTest {
     @Test
     void oneKeyCannotTakeAllSlots() {
         run(10);
-        GrapeClient client = GrapeClient.over(core, 9, Duration.ofMillis(1));
+        GrapeClient client = TestClients.over(core, 9, Duration.ofMillis(1));
         GrapeClient greedy = client.withCredentials(bytes(1));
         for (int round = 0; round < 2; round++) {
             IntStream.range(0, 800).forEach(i -> greedy.node(1).statusAsync(0));

@@ -3,15 +3,12 @@ package io.grape.client.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.DeleteEncoder;
-import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetEncoder;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -71,7 +68,7 @@ class SlotRouterTest {
             long id = idOf(group);
             assertThat(upsert(id, id)).isEqualTo(group);
             assertThat(delete(id, id)).isEqualTo(group);
-            assertThat(get(id, id)).isEqualTo(group);
+            assertThat(get(id, id)).as("its submitter routes a read again").isEqualTo(SlotRouter.MULTIPLE_GROUPS);
         }
     }
 
@@ -94,34 +91,11 @@ class SlotRouterTest {
     }
 
     @Test
-    void reroutedReadClearsMinPosition() {
-        GetDecoder sent = new GetDecoder();
-        slot.groupId = 1;
-        get(idOf(1));
-        minPosition(500);
-        assertThat(router.groupOf(slot, TABLE)).isEqualTo(1);
-        assertThat(sent.wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderDecoder())
-                        .minPosition())
-                .isEqualTo(500);
-        slot.groupId = 2;
-        assertThat(router.groupOf(slot, TABLE)).isEqualTo(1);
-        assertThat(sent.wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderDecoder())
-                        .minPosition())
-                .isZero();
-    }
-
-    private void minPosition(long index) {
-        int offset = MessageHeaderEncoder.ENCODED_LENGTH + GetEncoder.minPositionEncodingOffset();
-        slot.buffer().putLong(offset, index, ByteOrder.LITTLE_ENDIAN);
-    }
-
-    @Test
     void requestWithoutPointsKeepsItsGroup() {
         slot.groupId = 2;
         new StatusEncoder().wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder());
         assertThat(router.groupOf(slot, TABLE)).isEqualTo(2);
         assertThat(upsert()).isEqualTo(2);
         assertThat(delete()).isEqualTo(2);
-        assertThat(get()).isEqualTo(2);
     }
 }

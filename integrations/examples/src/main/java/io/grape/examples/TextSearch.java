@@ -5,7 +5,7 @@ import dev.langchain4j.model.embedding.onnx.allminilml6v2.AllMiniLmL6V2Embedding
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
-import io.grape.client.QueryResult;
+import io.grape.client.collection.QueryResult;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.query.Hit;

@@ -1,7 +1,7 @@
 package io.grape.cli;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.PayloadPath;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;

@@ -2,12 +2,13 @@ package io.grape.cli;
 
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.gateway.Gateway;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
@@ -130,17 +131,19 @@ final class AotCacheCommand implements Callable<Integer> {
                 vector[i % DIMENSION] = i;
                 batch.add(i, vector);
             }
-            client.upsert(collection, batch);
+            client.bulk().upsert(collection, batch);
         }
         // Wait for indexing, so that the searches exercise the graph.
         Await.until(
                 "the graph index to be built",
                 TIMEOUT,
-                () -> client.search(collection, vector, 10, Consistency.LOCAL).ef() > 0);
+                () -> !client.on(collection).query(QueryRequest.nearest(vector)).exact());
         for (int i = 0; i < SEARCHES; i++) {
-            client.search(collection, vector, 10, i % 2 == 0 ? Consistency.LOCAL : Consistency.LINEARIZABLE);
+            client.on(collection)
+                    .withConsistency(i % 2 == 0 ? Consistency.LOCAL : Consistency.LINEARIZABLE)
+                    .query(QueryRequest.nearest(vector));
         }
-        client.upsert(collection, new PointBatch(DIMENSION).add(1, vector));
+        client.bulk().upsert(collection, new PointBatch(DIMENSION).add(1, vector));
     }
 
     /** Adds a node, rebalances onto it, then drains and removes it. */

@@ -1,13 +1,12 @@
 package io.grape.cli;
 
-import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.Position;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Position;
+import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.PointId;
 import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateCodec;
 import java.io.PrintWriter;
@@ -112,9 +111,8 @@ final class ChangesCommand implements Callable<Integer> {
             case SHARD_REMOVED -> "shard_left";
             default -> change.kind().name().toLowerCase(Locale.ROOT);
         };
-        List<String> ids = change.points().stream()
-                .map(point -> new PointId(point.idHigh(), point.idLow()).toString())
-                .toList();
+        List<String> ids =
+                change.points().stream().map(point -> point.id().toString()).toList();
         Change.Batch batch = change.batch();
         List<String> operations = batch == null
                 ? List.of()

@@ -1,10 +1,10 @@
 package io.grape.cli;
 
-import io.grape.client.ClusterStatus;
-import io.grape.client.ClusterStatus.Group;
-import io.grape.client.ClusterStatus.Node;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.ClusterStatus.Group;
+import io.grape.client.admin.ClusterStatus.Node;
+import io.grape.client.admin.NodeStatus;
 import io.grape.shards.health.Problem;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.grape.cli;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package io.grape.cli;
 
-import io.grape.client.CollectionInfo;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.CollectionSchema;

@@ -1,7 +1,7 @@
 package io.grape.cli;
 
-import io.grape.client.CompactionResult;
 import io.grape.client.GrapeClient;
+import io.grape.client.admin.CompactionResult;
 import io.grape.model.json.Trees;
 import java.util.Locale;
 import java.util.concurrent.Callable;

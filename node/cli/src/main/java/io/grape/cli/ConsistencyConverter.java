@@ -1,6 +1,6 @@
 package io.grape.cli;
 
-import io.grape.client.Consistency;
+import io.grape.client.collection.Consistency;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,8 +1,8 @@
 package io.grape.cli;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.Consistency;
 import picocli.CommandLine.Option;
 
 /** The {@code --consistency} option shared by commands that read points. */

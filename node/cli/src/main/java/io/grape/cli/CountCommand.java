@@ -1,7 +1,7 @@
 package io.grape.cli;
 
-import io.grape.client.CountResult;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CountResult;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.Trees;
 import java.util.concurrent.Callable;

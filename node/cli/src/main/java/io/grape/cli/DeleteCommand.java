@@ -1,7 +1,7 @@
 package io.grape.cli;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.UpdateResult;
+import io.grape.client.collection.WriteResult;
 import io.grape.model.PointId;
 import io.grape.model.json.Trees;
 import io.grape.model.update.Update;
@@ -62,14 +62,14 @@ final class DeleteCommand implements Callable<Integer> {
     public Integer call() {
         Update delete = version.guard(Update.delete(filter.selector(ids)));
         try (GrapeClient client = options.connect()) {
-            UpdateResult result = client.on(name).update(delete);
+            WriteResult result = client.on(name).update(delete);
             String summary = "Deleted " + result.changed() + (ids.isEmpty() ? "" : " of " + ids.size()) + " points";
             new ResultPrinter(spec, output).print(() -> json(result), () -> Stream.of(summary));
         }
         return ExitCode.OK;
     }
 
-    private static JsonNode json(UpdateResult result) {
+    private static JsonNode json(WriteResult result) {
         return Trees.object()
                 .put("removed", result.changed())
                 .setAll(ResultPrinter.position(result.positions().getFirst()))

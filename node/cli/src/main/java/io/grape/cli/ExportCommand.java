@@ -1,8 +1,8 @@
 package io.grape.cli;
 
 import com.github.luben.zstd.ZstdOutputStream;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.ingest.IngestProgress;
 import io.grape.ingest.format.ExportFile;
 import io.grape.model.filter.Filter;

@@ -1,7 +1,7 @@
 package io.grape.cli;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.ScrollPage;
+import io.grape.client.collection.ScrollPage;
 import io.grape.codecs.GrapeException;
 import io.grape.ingest.IngestProgress;
 import io.grape.model.Point;

@@ -1,7 +1,7 @@
 package io.grape.cli;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.NodeStatus;
 import io.grape.codecs.GrapeException;
 import java.io.PrintWriter;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.grape.cli;
 
-import io.grape.client.ClusterStatus;
 import io.grape.client.GrapeClient;
-import io.grape.client.Rebalance;
 import io.grape.client.ShardAdmin;
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.Rebalance;
 import io.grape.shards.ShardTable;
 import java.io.PrintWriter;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.grape.cli;
 
-import io.grape.client.Rebalance;
-import io.grape.client.Rebalance.Move;
+import io.grape.client.admin.Rebalance;
+import io.grape.client.admin.Rebalance.Move;
 import io.grape.shards.rebalance.MoveState;
 import java.io.PrintWriter;
 import java.time.Duration;

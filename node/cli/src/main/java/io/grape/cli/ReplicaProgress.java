@@ -1,7 +1,7 @@
 package io.grape.cli;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.sbe.ReplicaRole;
 import java.io.PrintWriter;
 import java.util.List;

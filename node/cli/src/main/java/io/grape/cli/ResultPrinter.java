@@ -1,9 +1,9 @@
 package io.grape.cli;
 
-import io.grape.client.Position;
-import io.grape.client.QueryResult;
-import io.grape.client.UpdateResult;
-import io.grape.client.query.GroupPlan;
+import io.grape.client.collection.GroupPlan;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.WriteResult;
 import io.grape.model.json.Trees;
 import io.grape.model.query.GroupsRequest;
 import io.grape.model.query.Hit;
@@ -82,7 +82,7 @@ final class ResultPrinter {
         print(() -> Trees.object("groups", json), lines::stream);
     }
 
-    void written(UpdateResult result, String summary) {
+    void written(WriteResult result, String summary) {
         print(
                 () -> Trees.object()
                         .put("changed", result.changed())

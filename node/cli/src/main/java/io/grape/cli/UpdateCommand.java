@@ -1,7 +1,7 @@
 package io.grape.cli;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.UpdateResult;
+import io.grape.client.collection.WriteResult;
 import io.grape.model.PointId;
 import io.grape.model.json.UpdateRequests;
 import io.grape.model.update.Selector;
@@ -78,7 +78,7 @@ final class UpdateCommand implements Callable<Integer> {
     public Integer call() {
         List<Update> operations = batch == null ? fromOptions() : fromBatch(batch);
         try (GrapeClient client = options.connect()) {
-            UpdateResult result = client.on(name).update(operations);
+            WriteResult result = client.on(name).update(operations);
             String summary = operations.size() == 1
                     ? "Updated " + result.changed() + " points"
                     : "Applied " + operations.size() + " operations, which made " + result.changed() + " changes";

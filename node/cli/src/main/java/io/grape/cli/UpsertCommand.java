@@ -1,7 +1,7 @@
 package io.grape.cli;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.UpdateResult;
+import io.grape.client.collection.WriteResult;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.json.Input;
@@ -73,7 +73,7 @@ final class UpsertCommand implements Callable<Integer> {
         List<Point> points = JsonArguments.many("points", json, UpsertCommand::decode);
         Update upsert = version.guard(new Update.Upsert(points, mode, filter.parse()));
         try (GrapeClient client = options.connect()) {
-            UpdateResult result = client.on(name).update(upsert);
+            WriteResult result = client.on(name).update(upsert);
             String summary = "Inserted " + result.inserted() + " and replaced " + result.replaced() + " of "
                     + points.size() + " points";
             new ResultPrinter(spec, output).written(result, summary);

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cli.ExitCode;
 import io.grape.cli.GrapeCli;
-import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.CountResult;
-import io.grape.client.EncodedRow;
 import io.grape.client.GrapeClient;
-import io.grape.client.Position;
+import io.grape.client.bulk.EncodedRow;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.CountResult;
+import io.grape.client.collection.Position;
+import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -476,14 +476,14 @@ class BackupTest {
                 row(3, 1),
                 row(Row.PAYLOAD, 1),
                 row(Row.PAYLOAD))) {
-            assertThatThrownBy(() -> client.rows(target).write(List.of(invalid)))
+            assertThatThrownBy(() -> client.bulk().rows(target).write(List.of(invalid)))
                     .isInstanceOfSatisfying(
                             GrapeException.class,
                             failure -> assertThat(ExitCode.of(failure.code())).isEqualTo(ExitCode.REJECTED));
         }
         CountResult before = client.on(target).count(Filter.all());
         assertThat(before.points()).isZero();
-        client.rows(target).write(List.of(row(0, 1)));
+        client.bulk().rows(target).write(List.of(row(0, 1)));
         assertThat(client.on(target)
                         .scroll(ScrollRequest.all())
                         .points()

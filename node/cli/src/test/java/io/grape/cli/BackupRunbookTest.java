@@ -3,7 +3,7 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
 import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;

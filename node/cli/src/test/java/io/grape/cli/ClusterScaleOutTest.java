@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
@@ -103,9 +103,7 @@ class ClusterScaleOutTest {
                 assertThat(third.config().nodeId()).isEqualTo(2);
                 write(client, points, 2 * POINTS);
                 long[] ids = LongStream.range(0, 3 * POINTS).toArray();
-                assertThat(client.get(points, ids, false, Consistency.LINEARIZABLE)
-                                .presentCount())
-                        .isEqualTo(3 * POINTS);
+                assertThat(client.on(points).retrieve(RetrieveRequest.of(ids))).hasSize(3 * POINTS);
                 try (GrapeNode restarted = launch(0)) {
                     Wait.until("node 0 to catch up", () -> pointCount(client, 0) == 3 * POINTS);
                     assertThat(restarted.config().initialMembers()).containsExactly(0);
@@ -151,7 +149,7 @@ class ClusterScaleOutTest {
         for (int id = from; id < from + POINTS; id++) {
             batch.add(id, new float[] {id});
         }
-        assertThat(client.upsert(points, batch).changed()).isEqualTo(POINTS);
+        assertThat(client.bulk().upsert(points, batch).changed()).isEqualTo(POINTS);
     }
 
     /** Waits until the node is a cluster member and has replicated every point. */

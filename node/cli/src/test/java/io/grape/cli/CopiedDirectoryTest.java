@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
 import io.grape.cluster.MemberConfig;
 import io.grape.node.EndpointGuard;
 import io.grape.node.GrapeNode;

@@ -9,8 +9,8 @@ import io.grape.cli.demo.WriteStream;
 import io.grape.cli.demo.WriteVerifier;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Wait;
 import java.io.IOException;
@@ -113,7 +113,8 @@ final class CrashTestCluster implements AutoCloseable {
     void verifyAllNodes(BitSet acknowledged) {
         monitor.awaitConvergence(timeout);
         for (int nodeId = 1; nodeId <= NODES; nodeId++) {
-            WriteVerifier.Result result = new WriteVerifier(words).check(client.node(nodeId), collection, acknowledged);
+            WriteVerifier.Result result =
+                    new WriteVerifier(words).check(client.on(collection).onNode(nodeId), acknowledged);
             assertThat(result.checked()).isEqualTo(acknowledged.cardinality());
             assertThat(result.missing())
                     .as("lost on node %d%s", nodeId, reproductionHint)

@@ -2,7 +2,7 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Metric;
@@ -232,7 +232,7 @@ class DataCommandsTest {
             }
             batch.add(id, vector);
         }
-        grape.client().upsert(grape.client().createCollection(name, dimension, Metric.EUCLIDEAN), batch);
+        grape.client().bulk().upsert(grape.client().createCollection(name, dimension, Metric.EUCLIDEAN), batch);
     }
 
     private static Path file(String name, String content) throws IOException {

@@ -8,8 +8,8 @@ import io.grape.cli.demo.WordVectors;
 import io.grape.cli.demo.WriteVerifier;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.Payloads;
 import io.grape.model.query.Hit;
 import io.grape.model.query.ScrollRequest;
@@ -142,7 +142,7 @@ class IngestCrashSystemTest {
         for (int nodeId = 1; nodeId <= 3; nodeId++) {
             WriteVerifier.Result result = new WriteVerifier(
                             words, id -> Payloads.toBytes(Payloads.empty().put("text", words.word(id))))
-                    .check(client.node(nodeId), collection, all);
+                    .check(client.on(collection).onNode(nodeId), all);
             assertThat(result.checked()).isEqualTo(words.count());
             assertThat(result.missing()).as("lost on node %d", nodeId).isEmpty();
             assertThat(result.mismatched()).as("mismatched on node %d", nodeId).isEmpty();

@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
@@ -214,7 +215,8 @@ class JoinSystemTest {
         int id = firstId;
         for (; !done.isDone(); id += 10) {
             write(client, points, id, 10);
-            assertThat(client.search(points, new float[] {id}, 1, Consistency.LINEARIZABLE)
+            assertThat(client.on(points)
+                            .query(QueryRequest.nearest(id).limit(1))
                             .hits())
                     .hasSize(1);
         }
@@ -231,13 +233,13 @@ class JoinSystemTest {
     private static void write(GrapeClient client, CollectionInfo points, int firstId, int count) {
         PointBatch batch = new PointBatch(1);
         IntStream.range(firstId, firstId + count).forEach(id -> batch.add(id, new float[] {id}));
-        client.upsert(points, batch);
+        client.bulk().upsert(points, batch);
     }
 
     private static void assertAllPresent(GrapeClient client, CollectionInfo points, int count) {
-        assertThat(client.get(points, LongStream.range(0, count).toArray(), false, Consistency.LINEARIZABLE)
-                        .presentCount())
-                .isEqualTo(count);
+        assertThat(client.on(points)
+                        .retrieve(RetrieveRequest.of(LongStream.range(0, count).toArray())))
+                .hasSize(count);
     }
 
     /** Waits until the cluster has rebalanced itself, and returns the number of points that each node holds. */

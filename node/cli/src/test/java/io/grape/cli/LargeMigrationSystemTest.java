@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.model.Payloads;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
@@ -86,22 +90,23 @@ class LargeMigrationSystemTest {
             PointBatch batch = new PointBatch(1);
             Arrays.stream(ids, first, first + POINTS_PER_MIB)
                     .forEach(id -> batch.add(id, new float[] {id}, payload(0)));
-            client.upsert(points, batch);
+            client.bulk().upsert(points, batch);
         }
         int[] revisions = new int[ids.length];
         SplittableRandom random = new SplittableRandom(1);
         Runnable write = () -> {
             int i = random.nextInt(ids.length);
-            client.upsert(points, new PointBatch(1).add(ids[i], new float[] {ids[i]}, payload(++revisions[i])));
+            client.bulk().upsert(points, new PointBatch(1).add(ids[i], new float[] {ids[i]}, payload(++revisions[i])));
         };
         long startNs = System.nanoTime();
         try (var _ = new Load("writes to the shard", write);
                 var _ = new Load(
                         "writes to a third group",
-                        () -> client.upsert(points, new PointBatch(1).add(bystander, new float[] {-1})));
+                        () -> client.bulk().upsert(points, new PointBatch(1).add(bystander, new float[] {-1})));
                 var _ = new Load(
                         "searches",
-                        () -> assertThat(client.search(points, new float[] {0}, 10, Consistency.LINEARIZABLE)
+                        () -> assertThat(client.on(points)
+                                        .query(QueryRequest.nearest(0).limit(10))
                                         .hits())
                                 .hasSize(10))) {
             client.shards().move(0, destination);
@@ -118,15 +123,14 @@ class LargeMigrationSystemTest {
         assertThat(client.shards().table().groupOf(0)).isEqualTo(destination);
         assertThat(client.on(points).count(Consistency.LINEARIZABLE).points()).isEqualTo(ids.length + 1);
         for (int first = 0; first < ids.length; first += POINTS_PER_MIB) {
-            assertThat(client.get(
-                                    points,
-                                    Arrays.copyOfRange(ids, first, first + POINTS_PER_MIB),
-                                    true,
-                                    Consistency.LINEARIZABLE)
-                            .points())
+            assertThat(client.on(points)
+                            .retrieve(RetrieveRequest.of(Arrays.copyOfRange(ids, first, first + POINTS_PER_MIB))
+                                    .withVectors(VectorSelector.ALL)))
                     .hasSize(POINTS_PER_MIB)
-                    .allMatch(point ->
-                            Arrays.equals(point.payload(), payload(revisions[Arrays.binarySearch(ids, point.id())])));
+                    .allMatch(point -> Arrays.equals(
+                            Payloads.toBytes(point.payload()),
+                            payload(revisions[
+                                    Arrays.binarySearch(ids, point.id().number())])));
         }
     }
 

@@ -3,7 +3,7 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
@@ -102,7 +102,8 @@ class MaintenanceRunbookTest {
 
     private static boolean tryUpsert(GrapeClient client, String collection, long id) {
         try {
-            client.upsert(client.collection(collection), new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
+            client.bulk()
+                    .upsert(client.collection(collection), new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
             return true;
         } catch (GrapeException ex) {
             assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);

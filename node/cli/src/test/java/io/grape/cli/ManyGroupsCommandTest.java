@@ -3,7 +3,7 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.TestNode;
@@ -23,9 +23,10 @@ class ManyGroupsCommandTest {
         TestNode testNode = new TestNode(directory, 128, 65, LIMITS);
         try (GrapeNode _ = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
-            client.upsert(
-                    client.createCollection("points", 1, Metric.DOT),
-                    new PointBatch(1).add(1, new float[] {1}).add(4711, new float[] {2}));
+            client.bulk()
+                    .upsert(
+                            client.createCollection("points", 1, Metric.DOT),
+                            new PointBatch(1).add(1, new float[] {1}).add(4711, new float[] {2}));
             StringWriter output = new StringWriter();
             PrintWriter out = new PrintWriter(output, true);
 

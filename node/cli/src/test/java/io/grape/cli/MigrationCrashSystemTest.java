@@ -3,8 +3,8 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.WriteStream;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.Consistency;
 import io.grape.shards.ShardTable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Rebalance;
+import io.grape.client.admin.Rebalance;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.TestNode;
@@ -90,7 +90,7 @@ class RebalanceCommandTest {
             for (int id = 0; id < 500; id++) {
                 batch.add(id, new float[] {id, 1});
             }
-            client.upsert(points, batch);
+            client.bulk().upsert(points, batch);
         }
         // The plan and the paused state both survive a restart.
         try (GrapeNode node = testNode.launchAndAwaitLeader();

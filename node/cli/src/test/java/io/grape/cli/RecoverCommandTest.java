@@ -3,10 +3,10 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
@@ -47,7 +47,7 @@ class RecoverCommandTest {
             assertThat(node.config().nodeId()).isZero();
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
             for (int id = 0; id < 50; id++) {
-                client.upsert(points, new PointBatch(2).add(id, new float[] {id, 1}));
+                client.bulk().upsert(points, new PointBatch(2).add(id, new float[] {id, 1}));
             }
         }
 
@@ -91,7 +91,8 @@ class RecoverCommandTest {
         try (GrapeNode node = GrapeNode.launch(threeGroups(data));
                 GrapeClient client = connect(port(node))) {
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
-            client.upsert(points, new PointBatch(2).add(1, new float[] {1, 1}).add(2, new float[] {2, 1}));
+            client.bulk()
+                    .upsert(points, new PointBatch(2).add(1, new float[] {1, 1}).add(2, new float[] {2, 1}));
             assertThat(run("recover", data.toString(), "--data", restored.toString(), "--node", "0"))
                     .isNotZero();
             assertThat(err.toString()).contains("is in use by a running node");
@@ -124,11 +125,13 @@ class RecoverCommandTest {
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
             CollectionInfo points = client.collection("points");
-            int hitCount = client.search(points, new float[] {0, 1}, 100, Consistency.LINEARIZABLE)
+            int hitCount = client.on(points)
+                    .query(QueryRequest.nearest(0, 1).limit(100))
                     .hits()
                     .size();
-            client.upsert(points, new PointBatch(2).add(1000, new float[] {1000, 1}));
-            assertThat(client.search(points, new float[] {0, 1}, 100, Consistency.LINEARIZABLE)
+            client.bulk().upsert(points, new PointBatch(2).add(1000, new float[] {1000, 1}));
+            assertThat(client.on(points)
+                            .query(QueryRequest.nearest(0, 1).limit(100))
                             .hits())
                     .hasSize(hitCount + 1);
             return hitCount;

@@ -3,10 +3,10 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
@@ -75,13 +75,14 @@ final class RecoveryFixture implements AutoCloseable {
         for (int id = 0; id < count; id++) {
             batch.add(id, new float[] {id});
         }
-        client.upsert(client.collection(COLLECTION), batch);
+        client.bulk().upsert(client.collection(COLLECTION), batch);
     }
 
     static int countPoints(GrapeClient client) {
         long[] ids = LongStream.range(0, MAX_POINTS).toArray();
-        return client.get(client.collection(COLLECTION), ids, false, Consistency.LINEARIZABLE)
-                .presentCount();
+        return client.on(client.collection(COLLECTION))
+                .retrieve(RetrieveRequest.of(ids))
+                .size();
     }
 
     String endpoint(int nodeId) {

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.codecs.GrapeException;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.GroupSettings;
@@ -350,7 +352,7 @@ class ReplicasSystemTest {
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
         Wait.until("a batch", () -> {
             try {
-                client.upsert(points, batch);
+                client.bulk().upsert(points, batch);
                 return true;
             } catch (GrapeException rejection) {
                 return false;
@@ -360,12 +362,10 @@ class ReplicasSystemTest {
 
     private static void verifyWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < POINTS; id++) {
-            assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
-            assertThat(result.points().get(id).payload())
-                    .as("point %d", id)
-                    .isEqualTo(TestPayloads.of(acknowledged[id]));
+            assertThat(result.get(id).id()).isEqualTo(PointId.of(id));
+            assertThat(result.get(id).payload()).as("point %d", id).isEqualTo(TestPayloads.tree(acknowledged[id]));
         }
     }
 }

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.GroupSettings;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -207,10 +210,11 @@ class RetiringGroupsSystemTest {
     private static void verifyWritesSoFar(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] before = acknowledged.clone();
         long[] ids = LongStream.range(0, POINTS).toArray();
-        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        Map<PointId, Hit> stored = client.on(points).retrieve(RetrieveRequest.of(ids)).stream()
+                .collect(Collectors.toMap(Hit::id, hit -> hit));
         for (int id = 0; id < POINTS; id++) {
             if (before[id] > 0) {
-                long round = TestPayloads.number(result.points().get(id).payload());
+                long round = TestPayloads.number(stored.get(PointId.of(id)).payload());
                 assertThat(round).as("point %d", id).isGreaterThanOrEqualTo(before[id]);
             }
         }
@@ -239,7 +243,7 @@ class RetiringGroupsSystemTest {
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
         Wait.until("a batch", () -> {
             try {
-                client.upsert(points, batch);
+                client.bulk().upsert(points, batch);
                 return true;
             } catch (GrapeException rejection) {
                 return false;
@@ -249,12 +253,10 @@ class RetiringGroupsSystemTest {
 
     private static void verifyWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < POINTS; id++) {
-            assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
-            assertThat(result.points().get(id).payload())
-                    .as("point %d", id)
-                    .isEqualTo(TestPayloads.of(acknowledged[id]));
+            assertThat(result.get(id).id()).isEqualTo(PointId.of(id));
+            assertThat(result.get(id).payload()).as("point %d", id).isEqualTo(TestPayloads.tree(acknowledged[id]));
         }
     }
 }

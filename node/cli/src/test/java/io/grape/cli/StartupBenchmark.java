@@ -1,11 +1,12 @@
 package io.grape.cli;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.SearchResult;
-import io.grape.client.WriteResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.WriteResult;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
@@ -147,11 +148,14 @@ public final class StartupBenchmark {
             long connectedNs = System.nanoTime();
             long connectedCpuMs = cpuMs(process);
             CollectionInfo collection = client.node(0).listCollections().get(0);
-            SearchResult first = client.node(0).search(collection, query, 10);
+            QueryResult first = client.on(collection)
+                    .onNode(0)
+                    .query(QueryRequest.nearest(query).limit(10));
             long firstNs = System.nanoTime();
             long firstCpuMs = cpuMs(process);
             String threads = busiestThreads(process.pid());
-            client.upsert(client.collection("points"), new PointBatch(query.length).add(Long.MAX_VALUE - 7, query));
+            client.bulk()
+                    .upsert(client.collection("points"), new PointBatch(query.length).add(Long.MAX_VALUE - 7, query));
             long writtenNs = System.nanoTime();
             System.out.printf(
                     "%s: from the start of the JVM: started %d ms, connected %d ms (CPU of the node %d ms), first search %d ms (CPU %d ms,"
@@ -225,7 +229,7 @@ public final class StartupBenchmark {
                     }
                     batch.add(id, vector);
                 }
-                pendingWrites.add(client.upsertAsync(collection, batch));
+                pendingWrites.add(client.bulk().upsertAsync(collection, batch));
                 if (pendingWrites.size() == IN_FLIGHT || first + BATCH_SIZE >= points) {
                     pendingWrites.forEach(CompletableFuture::join);
                     pendingWrites.clear();

@@ -3,11 +3,11 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.ClusterStatus;
 import io.grape.client.CollectionClient;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.FeatureVersion;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cli.ExitCode;
 import io.grape.cli.GrapeCli;
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.ingest.format.InputFiles;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.ReadOptions;
@@ -19,6 +18,7 @@ import io.grape.model.json.PointCodec;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
@@ -126,8 +126,8 @@ class IngestTest {
         CollectionInfo all = client.collection("all");
         assertThat(all.points()).isEqualTo(3000);
         assertThat(all.metric()).isEqualTo(Metric.EUCLIDEAN);
-        assertThat(client.get(all, new long[] {3000}, true, Consistency.LINEARIZABLE)
-                        .points()
+        assertThat(client.on(all)
+                        .retrieve(RetrieveRequest.of(3000).withVectors(VectorSelector.ALL))
                         .getFirst()
                         .vector())
                 .containsExactly(2999, 1);
@@ -358,7 +358,7 @@ class IngestTest {
         CollectionInfo collection = client.createCollection("counted", 1, Metric.DOT);
         PointBatch batch = new PointBatch(1);
         IntStream.range(0, 3000).forEach(i -> batch.add(i % 700, new float[] {i}));
-        assertThat(client.upsert(collection, batch).replaced()).isEqualTo(2300);
+        assertThat(client.bulk().upsert(collection, batch).replaced()).isEqualTo(2300);
     }
 
     @Test
@@ -485,14 +485,14 @@ class IngestTest {
     void resumeDeduplicatesCommittedWrites() throws IOException {
         Path file = Files.write(directory.resolve("killed.fvecs"), InputFiles.fvecs(rows(1000)));
         CollectionInfo collection = client.createCollection("killed", 2, Metric.EUCLIDEAN);
-        client.upsert(collection, new PointBatch(2).add(5, new float[2]));
+        client.bulk().upsert(collection, new PointBatch(2).add(5, new float[2]));
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 4711);
         try (GrapeClient writer = connectAs(4711, 1)) {
             assertThat(newIngest(writer, collection, file, initial).run().batches())
                     .isEqualTo(50);
         }
         // Another client updates a point. Reapplying the import's write would revert it.
-        client.upsert(collection, new PointBatch(2).add(777, new float[] {-1, -1}));
+        client.bulk().upsert(collection, new PointBatch(2).add(777, new float[] {-1, -1}));
 
         // Simulate a crash before any progress was checkpointed.
         try (GrapeClient writer = connectAs(4711, 1)) {
@@ -511,8 +511,8 @@ class IngestTest {
             assertThat(resumed.duplicates()).isEqualTo(30);
             assertThat(resumed.runPoints()).isEqualTo(600);
         }
-        assertThat(client.get(collection, new long[] {777}, true, Consistency.LINEARIZABLE)
-                        .points()
+        assertThat(client.on(collection)
+                        .retrieve(RetrieveRequest.of(777).withVectors(VectorSelector.ALL))
                         .getFirst()
                         .vector())
                 .containsExactly(-1, -1);

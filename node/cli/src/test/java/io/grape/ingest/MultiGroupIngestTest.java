@@ -4,19 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.cli.GrapeCli;
-import io.grape.client.Change;
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.StoredPoint;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Position;
+import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputFiles;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.ReadOptions;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.GroupSettings;
@@ -126,7 +127,7 @@ class MultiGroupIngestTest {
             for (List<Change> page = feed.poll(Duration.ZERO); !page.isEmpty(); page = feed.poll(Duration.ZERO)) {
                 for (Change change : page) {
                     if (change.kind() == Change.Kind.UPSERTED && change.collectionId() == collectionId) {
-                        change.points().forEach(point -> writes.merge(point.id(), 1, Integer::sum));
+                        change.points().forEach(point -> writes.merge(point.id().number(), 1, Integer::sum));
                     }
                 }
             }
@@ -142,7 +143,7 @@ class MultiGroupIngestTest {
         IngestResult first = run(4711, collection, file, initial);
         assertThat(first.points()).isEqualTo(ROWS);
         assertThat(client.collection("killed").points()).isEqualTo(ROWS);
-        client.upsert(collection, new PointBatch(2).add(990, new float[] {-1, -1}));
+        client.bulk().upsert(collection, new PointBatch(2).add(990, new float[] {-1, -1}));
 
         // Simulate a crash that left an older checkpoint, still within the deduplication window.
         long checkpointedBatches = first.batches() / 4;
@@ -178,8 +179,8 @@ class MultiGroupIngestTest {
     }
 
     private static float[] vector(CollectionInfo collection, long id) {
-        StoredPoint point = client.get(collection, new long[] {id}, true, Consistency.LINEARIZABLE)
-                .points()
+        Hit point = client.on(collection)
+                .retrieve(RetrieveRequest.of(id).withVectors(VectorSelector.ALL))
                 .getFirst();
         return point.vector();
     }

@@ -3,17 +3,18 @@ package io.grape.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.Change;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.Position;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.feed.Change;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.http.Route;
 import io.grape.model.Point;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.Metric;
 import java.net.http.HttpResponse;
@@ -125,8 +126,10 @@ class ScopedKeyTest {
     void knowingAnIdOrChangingANameGainsNothing() {
         CollectionInfo theirs = admin.collection("theirs");
         List<Runnable> attempts = List.of(
-                () -> tenant.search(theirs, new float[] {1}, 1, Consistency.LOCAL),
-                () -> tenant.delete(theirs, 1),
+                () -> tenant.on(theirs)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(1).limit(1)),
+                () -> tenant.on(theirs).delete(1),
                 () -> tenant.on(theirs).count(Consistency.LOCAL),
                 () -> tenant.on(theirs).rename("mine-now"),
                 () -> tenant.on("mine").rename("other"),

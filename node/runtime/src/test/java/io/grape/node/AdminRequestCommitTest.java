@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.CheckpointSettings;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.Aeron;
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
@@ -40,7 +40,8 @@ class AeronCountersTest {
                 Aeron aeron = Aeron.connect(new Aeron.Context()
                         .aeronDirectoryName(node.driverDirectory().toString()))) {
             CollectionInfo points = client.createCollection("points", 1, Metric.DOT);
-            long index = client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
+            long index = client.bulk()
+                    .upsert(points, new PointBatch(1).add(1, new float[] {1}))
                     .position()
                     .index();
             Wait.until("the counters to update", () -> {

@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.SearchHit;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Payloads;
@@ -196,13 +195,17 @@ class CatalogTest {
         schema.dropIndex("in");
         assertRejected(ErrorCode.BAD_REQUEST, () -> docs.facet(FacetRequest.of("in")));
 
-        assertThat(user.search(first, new float[] {4.1f}, 3, Consistency.LINEARIZABLE)
-                        .hits())
-                .extracting(SearchHit::id)
+        assertThat(user.on(first).query(QueryRequest.nearest(4.1f).limit(3)).hits())
+                .extracting(hit -> hit.id().number())
                 .containsExactly(4L, 5L, 3L);
         schema.dropVector("");
-        assertRejected(ErrorCode.UNKNOWN_VECTOR, () -> user.search(first, new float[1], 1, Consistency.LOCAL));
-        assertRejected(ErrorCode.UNKNOWN_VECTOR, () -> user.upsert(first, new PointBatch(1).add(1, new float[1])));
+        assertRejected(
+                ErrorCode.UNKNOWN_VECTOR,
+                () -> user.on(first)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(new float[1]).limit(1)));
+        assertRejected(
+                ErrorCode.UNKNOWN_VECTOR, () -> user.bulk().upsert(first, new PointBatch(1).add(1, new float[1])));
 
         admin.dropCollection("docs");
         admin.createCollection("docs", 65_536, Metric.DOT);

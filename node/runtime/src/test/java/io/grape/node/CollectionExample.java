@@ -1,14 +1,15 @@
 package io.grape.node;
 
-import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.Position;
-import io.grape.client.ScrollPage;
-import io.grape.client.SearchResult;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.ScrollPage;
+import io.grape.client.feed.Change;
 import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +32,8 @@ final class CollectionExample {
         }
 
         // Several searches in one request.
-        float[][] queries = {{1, 0}, {0, 1}};
-        List<SearchResult> results = client.on(films).searchBatch(queries, 10, Consistency.LOCAL);
+        List<QueryRequest> queries = List.of(QueryRequest.nearest(1, 0), QueryRequest.nearest(0, 1));
+        List<QueryResult> results = client.on(films).queryBatch(queries);
 
         // To keep a copy up to date, read a page and then follow the changes after its position.
         ScrollPage page = client.on(films).scroll(ScrollRequest.all().limit(100));

@@ -3,20 +3,23 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.ScrollPage;
-import io.grape.client.SearchResult;
-import io.grape.client.StoredPoint;
-import io.grape.client.WriteResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.PlainMessages;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.ScrollPage;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
 import io.grape.model.query.Hit;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
@@ -33,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterAll;
@@ -68,7 +72,7 @@ class CollectionOperationsTest {
             long id = i * 7L % count;
             batch.add(id, new float[] {id, 1}, TestPayloads.of("p" + id));
         }
-        grape.client().upsert(collection, batch);
+        grape.client().bulk().upsert(collection, batch);
         return collection;
     }
 
@@ -90,7 +94,7 @@ class CollectionOperationsTest {
     @Test
     void countsLivePoints() {
         CollectionInfo collection = createCollection("counted", 20);
-        WriteResult deleted = grape.client().delete(collection, 3, 4, 99);
+        WriteResult deleted = grape.client().on(collection).delete(3, 4, 99);
         assertThat(grape.client().on(collection).count(Consistency.LINEARIZABLE).points())
                 .isEqualTo(18);
         assertThat(grape.client()
@@ -110,6 +114,7 @@ class CollectionOperationsTest {
         CollectionInfo collection = createCollection("scrolled", 100);
         UUID uuid = new UUID(-1, 5000);
         grape.client()
+                .bulk()
                 .upsert(
                         collection,
                         new PointBatch(2).add(uuid, new float[] {9, 9}, null).add(-1, new float[] {8, 8}));
@@ -119,7 +124,7 @@ class CollectionOperationsTest {
         assertThat(first.points()).hasSize(30);
         assertThat(first.points().get(7).vector()).containsExactly(7, 1);
         assertThat(first.nextOffset()).isEqualTo(PointId.of(30));
-        grape.client().delete(collection, 30, 51);
+        grape.client().on(collection).delete(30, 51);
 
         // Ids are compared as unsigned: -1 is the largest numeric id, and UUIDs sort after it.
         assertThat(grape.client().on(collection).scrollAll(request.offset(first.nextOffset())))
@@ -135,6 +140,7 @@ class CollectionOperationsTest {
         CollectionInfo collection = grape.client().createCollection("heavy", 2, Metric.DOT);
         for (int i = 0; i < 6; i++) {
             grape.client()
+                    .bulk()
                     .upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, TestPayloads.ofLength(1 << 20)));
         }
         ScrollPage page =
@@ -150,26 +156,24 @@ class CollectionOperationsTest {
     }
 
     @Test
-    void batchSearchMatchesIndividualSearches() {
+    void batchSearchOfOlderClientsMatchesQueries() {
+        GrapeClient client = grape.client();
         CollectionInfo collection = createCollection("searched", 50);
         float[][] queries = {{3, 1}, {40.2f, 1}, {-5, 1}};
-        List<SearchResult> batchResults =
-                grape.client().on(collection).searchBatch(queries, 4, Consistency.LINEARIZABLE);
-        assertThat(batchResults).hasSize(3);
-        for (int i = 0; i < queries.length; i++) {
-            SearchResult singleResult = grape.client().search(collection, queries[i], 4, Consistency.LOCAL);
-            assertThat(batchResults.get(i).hits()).isEqualTo(singleResult.hits());
-            assertThat(batchResults.get(i).scanned()).isEqualTo(singleResult.scanned());
-        }
-        var operations = grape.client().on(collection);
+
+        assertThat(PlainMessages.searchBatch(client, collection, 4, queries))
+                .isEqualTo(Stream.of(queries)
+                        .flatMap(query -> client
+                                .on(collection)
+                                .query(QueryRequest.nearest(query).limit(4).withPayload(PayloadSelector.NONE))
+                                .hits()
+                                .stream())
+                        .toList());
         assertRejected(
-                () -> operations.searchBatch(new float[][] {{1}}, 4, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
-        assertRejected(() -> operations.searchBatch(queries, 0, Consistency.LOCAL), ErrorCode.INVALID_K);
-        assertThat(operations.searchBatch(new float[200][2], 1000, Consistency.LOCAL))
-                .hasSize(200);
+                () -> PlainMessages.searchBatch(client, collection, 4, new float[] {1}), ErrorCode.DIMENSION_MISMATCH);
         assertRejected(
-                () -> operations.searchBatch(new float[][] {{1, Float.NaN}}, 4, Consistency.LOCAL),
-                ErrorCode.NOT_FINITE);
+                () -> PlainMessages.searchBatch(client, collection, 1000, new float[200][2]),
+                ErrorCode.BATCH_TOO_LARGE);
     }
 
     @Test
@@ -180,6 +184,7 @@ class CollectionOperationsTest {
         assertThat(after.points()).isEqualTo(5);
         assertRejected(() -> grape.client().collection("old-name"), ErrorCode.UNKNOWN_COLLECTION);
         assertThat(grape.client()
+                        .bulk()
                         .upsert(before, new PointBatch(2).add(99, new float[] {1, 1}))
                         .changed())
                 .as("writes address the collection by id")
@@ -194,6 +199,7 @@ class CollectionOperationsTest {
     void changeFeedReturnsEachEffectiveWriteOnceInOrder() {
         CollectionInfo collection = grape.client().createCollection("fed", 2, Metric.EUCLIDEAN);
         WriteResult first = grape.client()
+                .bulk()
                 .upsert(
                         collection,
                         new PointBatch(2)
@@ -202,12 +208,13 @@ class CollectionOperationsTest {
         ChangeFeed feed = grape.client().changes(first.position());
         assertRejected(
                 () -> grape.client()
+                        .bulk()
                         .upsert(
                                 collection,
                                 new PointBatch(2).add(1, new float[] {9, 9}).ifVersion(12345)),
                 ErrorCode.VERSION_MISMATCH);
-        grape.client().delete(collection, 777);
-        WriteResult deleted = grape.client().delete(collection, 2);
+        grape.client().on(collection).delete(777);
+        WriteResult deleted = PlainMessages.delete(grape.client(), collection, new long[] {2}, null);
         grape.client().on(collection).rename("fed-later");
         grape.client().dropCollection("fed-later");
 
@@ -232,19 +239,20 @@ class CollectionOperationsTest {
                         Tuple.tuple(Change.Kind.DROPPED, ""));
         Change upserted = changes.getFirst();
         assertThat(upserted.position()).isEqualTo(first.position());
-        assertThat(upserted.points()).extracting(StoredPoint::id).containsExactly(1L, 2L);
+        assertThat(upserted.points()).extracting(hit -> hit.id().number()).containsExactly(1L, 2L);
         assertThat(upserted.points().getFirst().vector()).containsExactly(1, 2);
-        assertThat(upserted.points().getFirst().payload()).isEqualTo(TestPayloads.of("one"));
+        assertThat(upserted.points().getFirst().payload()).isEqualTo(TestPayloads.tree("one"));
         assertThat(upserted.points().getFirst().version())
                 .isEqualTo(first.position().index());
         assertThat(changes.get(1).position()).isEqualTo(deleted.position());
-        assertThat(changes.get(1).points()).extracting(StoredPoint::id).containsExactly(2L);
+        assertThat(changes.get(1).points()).extracting(hit -> hit.id().number()).containsExactly(2L);
     }
 
     @Test
     void changeFeedIsEmptyAtFuturePositionAndRejectsInvalidPosition() {
-        WriteResult written =
-                grape.client().upsert(createCollection("ahead", 1), new PointBatch(2).add(5, new float[] {1, 1}));
+        WriteResult written = grape.client()
+                .bulk()
+                .upsert(createCollection("ahead", 1), new PointBatch(2).add(5, new float[] {1, 1}));
         Position next =
                 new Position(written.position().groupId(), written.position().index() + 1);
         assertThat(grape.client().changes(next).poll(Duration.ZERO)).isEmpty();
@@ -286,7 +294,7 @@ class CollectionOperationsTest {
             for (int i = 0; i < 90; i++) {
                 batch.add(i, new float[] {i, 1});
             }
-            multiGroup.client().upsert(collection, batch);
+            multiGroup.client().bulk().upsert(collection, batch);
             var operations = multiGroup.client().on(collection);
             assertThat(operations.count(Consistency.LINEARIZABLE).points()).isEqualTo(90);
             assertThat(operations.count(Consistency.LINEARIZABLE).positions()).hasSize(3);
@@ -295,13 +303,19 @@ class CollectionOperationsTest {
                     .scrollAll(ScrollRequest.all().limit(7))
                     .forEach(point -> ids.add(point.id().number()));
             assertThat(ids).hasSize(90).isSorted().doesNotHaveDuplicates();
-            List<SearchResult> results =
-                    operations.searchBatch(new float[][] {{10, 1}, {70, 1}}, 3, Consistency.LINEARIZABLE);
-            assertThat(results.get(0).hits()).extracting(hit -> hit.id()).containsExactlyInAnyOrder(9L, 10L, 11L);
-            assertThat(results.get(1).hits().getFirst().id()).isEqualTo(70);
-            assertThat(results.get(1).scanned()).isEqualTo(90);
+            List<QueryResult> results = operations.queryBatch(List.of(
+                    QueryRequest.nearest(10, 1).limit(3),
+                    QueryRequest.nearest(70, 1).limit(3)));
+            assertThat(results.get(0).hits())
+                    .extracting(hit -> hit.id().number())
+                    .containsExactlyInAnyOrder(9L, 10L, 11L);
+            assertThat(results.get(1).hits().getFirst().id().number()).isEqualTo(70);
+            assertThat(results.get(1).plans().stream()
+                            .mapToLong(group -> group.plan().scanned())
+                            .sum())
+                    .isEqualTo(90);
             CollectionInfo renamed = operations.rename("spread-later");
-            multiGroup.client().upsert(renamed, new PointBatch(2).add(1000, new float[] {1, 1}));
+            multiGroup.client().bulk().upsert(renamed, new PointBatch(2).add(1000, new float[] {1, 1}));
             assertThat(operations.count(Consistency.LINEARIZABLE).points()).isEqualTo(91);
             for (int groupId : multiGroup.client().groupIds()) {
                 assertThat(multiGroup.client().changes(new Position(groupId, 1)).poll(Duration.ofSeconds(30)))

@@ -3,11 +3,13 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
@@ -75,19 +77,21 @@ class CompactionSystemTest {
         for (long id : IDS) {
             batch.add(id, new float[] {id, round});
         }
-        assertThat(client.upsert(points, batch).changed()).isEqualTo(POINTS);
+        assertThat(client.bulk().upsert(points, batch).changed()).isEqualTo(POINTS);
     }
 
     private static void assertPoints(GrapeClient client, CollectionInfo points, int round) {
-        GetResult result = client.get(points, IDS, true, Consistency.LINEARIZABLE);
-        assertThat(result.presentCount()).isEqualTo(POINTS);
+        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL));
+        assertThat(result).hasSize(POINTS);
         for (int i = 0; i < POINTS; i++) {
-            assertThat(result.points().get(i).vector()).containsExactly(i, round);
+            assertThat(result.get(i).vector()).containsExactly(i, round);
         }
-        assertThat(client.search(points, new float[] {7, round}, 1, Consistency.LINEARIZABLE)
+        assertThat(client.on(points)
+                        .query(QueryRequest.nearest(7, round).limit(1))
                         .hits()
                         .getFirst()
-                        .id())
+                        .id()
+                        .number())
                 .isEqualTo(7);
     }
 

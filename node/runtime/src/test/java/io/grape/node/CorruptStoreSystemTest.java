@@ -1,8 +1,10 @@
 package io.grape.node;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.platform.testing.Wait;
@@ -89,7 +91,11 @@ class CorruptStoreSystemTest {
     }
 
     private static boolean hasPoint(GrapeClient client, CollectionInfo points, int id) {
-        return client.node(2).get(points, new long[] {id}, true).points().size() == 1;
+        return client.on(points)
+                        .onNode(2)
+                        .retrieve(RetrieveRequest.of(id).withVectors(VectorSelector.ALL))
+                        .size()
+                == 1;
     }
 
     private static void write(GrapeClient client, CollectionInfo points, int from, int to) {
@@ -100,7 +106,7 @@ class CorruptStoreSystemTest {
                 vector[0] = i;
                 batch.add(i, vector);
             }
-            client.upsert(points, batch);
+            client.bulk().upsert(points, batch);
         }
     }
 }

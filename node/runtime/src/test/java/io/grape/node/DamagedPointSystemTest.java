@@ -7,9 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -18,6 +17,7 @@ import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
@@ -136,9 +136,9 @@ class DamagedPointSystemTest {
         Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
         client.dropCollection("other");
         client.on("PAYLOAD").upsert(point(DAMAGED));
-        client.upsert(client.collection("DENSE"), new PointBatch(2).add(DAMAGED, new float[2]));
+        client.bulk().upsert(client.collection("DENSE"), new PointBatch(2).add(DAMAGED, new float[2]));
         client.on("NAMED").update(Update.delete(Selector.ids(DAMAGED)));
-        client.delete(client.collection("SPARSE"), DAMAGED);
+        client.on(client.collection("SPARSE")).delete(DAMAGED);
         client.on("MULTI").update(Update.delete(Selector.where(Filter.hasId(DAMAGED))));
         assertClearedBy(Value.PAYLOAD, points -> points.update(Update.clearPayload(Selector.ids(DAMAGED))));
         assertClearedBy(
@@ -156,7 +156,8 @@ class DamagedPointSystemTest {
     private void assertContained(CollectionClient points, Value value) {
         assertDamaged(() -> points.update(Update.increment(Selector.where(Filter.all()), "views", 1)));
         assertDamaged(() -> read(points, Filter.all()));
-        assertDamaged(() -> client.get(points.collection(), new long[] {DAMAGED}, true, Consistency.LINEARIZABLE));
+        assertDamaged(() -> client.on(points.collection())
+                .retrieve(RetrieveRequest.of(DAMAGED).withVectors(VectorSelector.ALL)));
         if (value == Value.PAYLOAD) {
             points.createIndex("title", IndexType.KEYWORD);
             assertThat(points.indexedPoints("title")).isEqualTo(1);

@@ -4,9 +4,10 @@ import static io.grape.model.filter.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.PlainMessages;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -141,8 +142,8 @@ class DataCompatibilityTest {
             GrapeClient client = grape.client();
             CollectionInfo films = client.collection("films");
             client.updateAliases(AliasAction.create("current", "films"));
-            client.delete(films, 0);
-            client.upsert(films, new PointBatch(2).add(LOGGED_ID, new float[] {-9, -9}, null));
+            PlainMessages.delete(client, films, new long[] {0}, null);
+            client.bulk().upsert(films, new PointBatch(2).add(LOGGED_ID, new float[] {-9, -9}, null));
             client.on(films).update(Update.increment(Selector.ids(1), "n", 1000));
         }
     }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.CompactionResult;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.admin.CompactionResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
@@ -81,9 +81,8 @@ class DiskFullSystemTest {
             GrapeClient client = grape.client();
             CollectionInfo points = client.collection("points");
             long[] ids = {0, written - 1, written};
-            assertThat(client.get(points, ids, false, Consistency.LINEARIZABLE).presentCount())
-                    .isEqualTo(2);
-            assertThat(client.delete(points, 0).changed()).isOne();
+            assertThat(client.on(points).retrieve(RetrieveRequest.of(ids))).hasSize(2);
+            assertThat(client.on(points).delete(0).changed()).isOne();
 
             CollectionInfo next = client.createCollection("next", DIMENSION, Metric.DOT);
             // A restart may have freed some space.
@@ -131,7 +130,8 @@ class DiskFullSystemTest {
 
             disk.limitInodes(200);
             Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
-            assertThatThrownBy(() -> client.upsert(points, new PointBatch(DIMENSION).add(1, new float[DIMENSION])))
+            assertThatThrownBy(() ->
+                            client.bulk().upsert(points, new PointBatch(DIMENSION).add(1, new float[DIMENSION])))
                     .hasMessageContaining("256 free inodes");
             assertThatThrownBy(() -> client.createCollection("next", DIMENSION, Metric.DOT))
                     .hasMessageContaining("256 free inodes");
@@ -158,7 +158,8 @@ class DiskFullSystemTest {
         disk.freeSpace();
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             assertThat(grape.client()
-                            .delete(grape.client().collection("points"), 7)
+                            .on(grape.client().collection("points"))
+                            .delete(7)
                             .changed())
                     .isOne();
         }
@@ -176,7 +177,7 @@ class DiskFullSystemTest {
             GrapeException ex = null;
             int deleted = 0;
             while (ex == null && deleted < 5) {
-                client.delete(points, deleted++);
+                client.on(points).delete(deleted++);
                 disk.fill();
                 ex = catchThrowableOfType(
                         GrapeException.class, () -> client.on(points).compact());
@@ -195,7 +196,7 @@ class DiskFullSystemTest {
 
     private static boolean tryUpsert(GrapeClient client, CollectionInfo collection, long id) {
         try {
-            client.upsert(collection, new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
+            client.bulk().upsert(collection, new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
             return true;
         } catch (GrapeException ex) {
             assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.grape.client.CollectionInfo;
-import io.grape.client.CompactionResult;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.admin.CompactionResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
@@ -47,7 +49,7 @@ class DiskUsageSystemTest {
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 CollectionInfo points = client.createCollection("points", INDEXED);
                 insert(client, points, 1_000);
-                client.delete(points, LongStream.range(10, 1_000).toArray());
+                client.on(points).delete(LongStream.range(10, 1_000).toArray());
 
                 CompactionResult result = client.on(points).compact();
 
@@ -73,7 +75,7 @@ class DiskUsageSystemTest {
             for (String name : new String[] {"first", "second"}) {
                 CollectionInfo points = client.createCollection(name, PLAIN);
                 insert(client, points, 12);
-                client.delete(points, 10, 11);
+                client.on(points).delete(10, 11);
             }
             client.on("first").compact();
             String[] checkpoints = directory.resolve("checkpoints/1").toFile().list();
@@ -102,7 +104,7 @@ class DiskUsageSystemTest {
             insert(grape.client(), points, 16_000);
             assertThat(bytes(directory)).isGreaterThan(96L << 20);
 
-            grape.client().delete(points, LongStream.range(10, 16_000).toArray());
+            grape.client().on(points).delete(LongStream.range(10, 16_000).toArray());
 
             Wait.until("the store to shrink", () -> bytes(directory.resolve("collections")) < 256 << 10);
             Wait.until("the journal to shrink to three segments", () -> bytes(directory) < 49 << 20);
@@ -143,7 +145,7 @@ class DiskUsageSystemTest {
     private static void insert(GrapeClient client, CollectionInfo points, int count) {
         PointBatch batch = new PointBatch(DIMENSION);
         IntStream.range(0, count).forEach(id -> batch.add(id, vector(id), ("{\"n\":" + id + "}").getBytes(UTF_8)));
-        client.upsert(points, batch);
+        client.bulk().upsert(points, batch);
     }
 
     private static float[] vector(int id) {
@@ -154,11 +156,12 @@ class DiskUsageSystemTest {
     }
 
     private static void assertHasTenPoints(GrapeClient client, CollectionInfo points) {
-        assertThat(client.search(points, vector(7), 20, Consistency.LINEARIZABLE)
+        assertThat(client.on(points)
+                        .query(QueryRequest.nearest(vector(7)).limit(20))
                         .hits())
                 .hasSize(10);
-        assertThat(client.get(points, new long[] {7}, true, Consistency.LINEARIZABLE)
-                        .points()
+        assertThat(client.on(points)
+                        .retrieve(RetrieveRequest.of(7).withVectors(VectorSelector.ALL))
                         .getFirst()
                         .vector())
                 .isEqualTo(vector(7));

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.cluster.MemberConfig;
 import io.grape.model.Point;
 import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
@@ -93,10 +94,12 @@ class EmbeddedGrapeTest {
             }
             GrapeClient first = replicas.getFirst().client();
             CollectionInfo points = first.createCollection("points", 1, Metric.DOT);
-            var written = first.upsert(points, new PointBatch(1).add(1, new float[] {5}));
+            var written = first.bulk().upsert(points, new PointBatch(1).add(1, new float[] {5}));
             for (EmbeddedGrape replica : replicas) {
                 assertThat(replica.client()
-                                .search(points, new float[] {1}, 1, Consistency.atLeast(written.position()))
+                                .on(points)
+                                .withConsistency(Consistency.atLeast(written.position()))
+                                .query(QueryRequest.nearest(1).limit(1))
                                 .hits())
                         .hasSize(1);
             }

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.QueryResult;
-import io.grape.client.SearchHit;
-import io.grape.client.SearchOptions;
-import io.grape.client.SearchResult;
+import io.grape.client.PlainMessages;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.SearchOptions;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
@@ -27,6 +26,7 @@ import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -56,7 +56,7 @@ class GraphSearchSystemTest {
                 for (int id = first; id < first + BATCH; id++) {
                     batch.add(id, vector(id));
                 }
-                client.upsert(points, batch);
+                client.bulk().upsert(points, batch);
             }
             awaitIndexed(client, points);
             assertHighRecall(client, points);
@@ -69,14 +69,16 @@ class GraphSearchSystemTest {
 
         try (GrapeClient client = start()) {
             CollectionInfo points = client.collection("points");
-            SearchResult first = client.search(points, vector(7), K, Consistency.LINEARIZABLE);
+            QueryResult first =
+                    client.on(points).query(QueryRequest.nearest(vector(7)).limit(K));
             assertThat(first.exact()).isFalse();
-            assertThat(first.scanned()).isZero();
+            assertThat(first.plans().getFirst().plan().scanned()).isZero();
             assertHighRecall(client, points);
-            client.upsert(points, new PointBatch(DIMENSION).add(POINTS, vector(POINTS)));
-            assertThat(client.search(points, vector(POINTS), 1, Consistency.LINEARIZABLE)
+            client.bulk().upsert(points, new PointBatch(DIMENSION).add(POINTS, vector(POINTS)));
+            assertThat(client.on(points)
+                            .query(QueryRequest.nearest(vector(POINTS)).limit(1))
                             .hits())
-                    .extracting(SearchHit::id)
+                    .extracting(hit -> hit.id().number())
                     .containsExactly((long) POINTS);
         } finally {
             node.close();
@@ -103,8 +105,10 @@ class GraphSearchSystemTest {
      */
     private static void awaitIndexed(GrapeClient client, CollectionInfo points) {
         Wait.until("the graph", () -> {
-            SearchResult result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
-            return !result.exact() && result.scanned() == 0;
+            QueryResult result = client.on(points)
+                    .withConsistency(Consistency.LOCAL)
+                    .query(QueryRequest.nearest(vector(POINTS - 1)).limit(1));
+            return !result.exact() && result.plans().getFirst().plan().scanned() == 0;
         });
     }
 
@@ -112,12 +116,14 @@ class GraphSearchSystemTest {
         int matches = 0;
         for (int query = 0; query < 20; query++) {
             float[] vector = vector(-1 - query);
-            SearchResult exact = client.search(points, vector, K, Consistency.LINEARIZABLE, SearchOptions.EXACT);
-            SearchResult approximate = client.search(points, vector, K, Consistency.LINEARIZABLE);
+            QueryResult exact = client.on(points)
+                    .query(QueryRequest.nearest(vector).limit(K).exact(true));
+            QueryResult approximate =
+                    client.on(points).query(QueryRequest.nearest(vector).limit(K));
             assertThat(exact.exact()).isTrue();
             assertThat(approximate.exact()).isFalse();
-            assertThat(approximate.ef()).isEqualTo(128);
-            Set<SearchHit> expected = new HashSet<>(exact.hits());
+            assertThat(approximate.plans().getFirst().plan().ef()).isEqualTo(128);
+            Set<Hit> expected = new HashSet<>(exact.hits());
             matches +=
                     (int) approximate.hits().stream().filter(expected::contains).count();
         }
@@ -126,12 +132,15 @@ class GraphSearchSystemTest {
 
     private static void assertOptions(GrapeClient client, CollectionInfo points) {
         float[] query = vector(-50);
-        List<SearchHit> nearest = client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT)
+        List<Hit> nearest = client.on(points)
+                .withConsistency(Consistency.LOCAL)
+                .query(QueryRequest.nearest(query).limit(K).exact(true))
                 .hits();
-        long[] denied = nearest.stream().limit(3).mapToLong(SearchHit::id).toArray();
+        long[] denied =
+                nearest.stream().limit(3).mapToLong(hit -> hit.id().number()).toArray();
 
         CollectionClient collection = client.on(points);
-        List<PointId> ids = nearest.stream().map(hit -> PointId.of(hit.id())).toList();
+        List<PointId> ids = nearest.stream().map(Hit::id).toList();
         QueryRequest others = QueryRequest.nearest(query)
                 .where(Filter.not(Filter.hasId(denied)))
                 .limit(K);
@@ -156,19 +165,31 @@ class GraphSearchSystemTest {
         assertThat(allowedOnly.plans().getFirst().plan().scanned()).isEqualTo(3);
 
         float limit = nearest.get(4).score();
-        SearchResult withinLimit =
-                client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT.withScoreLimit(limit));
-        assertThat(withinLimit.hits()).isEqualTo(nearest.subList(0, 5));
-        assertThat(client.search(points, query, 1, Consistency.LOCAL, SearchOptions.DEFAULT.withEf(4096))
+        assertThat(PlainMessages.search(client, points, query, K, SearchOptions.EXACT.withScoreLimit(limit)))
+                .isEqualTo(nearest.subList(0, 5));
+        assertThat(client.on(points)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(query).limit(1).ef(4096))
+                        .plans()
+                        .getFirst()
+                        .plan()
                         .ef())
                 .isEqualTo(4096);
 
         client.on(points).setDefaultEf(333);
-        assertThat(client.search(points, query, 1, Consistency.LINEARIZABLE).ef())
+        assertThat(client.on(points)
+                        .query(QueryRequest.nearest(query).limit(1))
+                        .plans()
+                        .getFirst()
+                        .plan()
+                        .ef())
                 .isEqualTo(333);
         assertThat(client.on(points)
-                        .searchBatch(new float[][] {query}, 1, Consistency.LINEARIZABLE)
+                        .queryBatch(Collections.nCopies(2, QueryRequest.nearest(query)))
                         .getFirst()
+                        .plans()
+                        .getFirst()
+                        .plan()
                         .ef())
                 .isEqualTo(333);
         assertThat(client.on(points)
@@ -178,7 +199,9 @@ class GraphSearchSystemTest {
                         .plan()
                         .ef())
                 .isEqualTo(333);
-        assertThat(client.search(points, query, 1, Consistency.LOCAL, SearchOptions.EXACT)
+        assertThat(client.on(points)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(query).limit(1).exact(true))
                         .exact())
                 .isTrue();
         client.on(points).setDefaultEf(0);
@@ -191,7 +214,7 @@ class GraphSearchSystemTest {
 
     private static void assertRejected(
             GrapeClient client, CollectionInfo points, SearchOptions options, ErrorCode code) {
-        assertThatThrownBy(() -> client.search(points, vector(0), 1, Consistency.LOCAL, options))
+        assertThatThrownBy(() -> PlainMessages.search(client, points, vector(0), 1, options))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(code));
     }

@@ -2,10 +2,10 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.ClusterStatus;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.model.schema.Metric;
@@ -182,7 +182,7 @@ class HealthSystemTest {
     }
 
     private static void write() {
-        client.upsert(points, new PointBatch(256).add(1, new float[256]));
+        client.bulk().upsert(points, new PointBatch(256).add(1, new float[256]));
     }
 
     /** Waits until the client and every node report the health and the reason. */

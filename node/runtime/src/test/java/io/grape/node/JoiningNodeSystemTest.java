@@ -3,13 +3,13 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
@@ -140,7 +140,7 @@ class JoiningNodeSystemTest {
             for (long id : ids) {
                 batch.add(id, new float[] {id});
             }
-            client.upsert(points, batch);
+            client.bulk().upsert(points, batch);
             client.shards().pause();
             join(client, 1);
             join(client, 2);
@@ -158,9 +158,9 @@ class JoiningNodeSystemTest {
         try (GrapeClient client = connect(0, 1, 2)) {
             CollectionInfo points = client.collection("points");
             running.remove(1).close();
-            assertThat(client.get(points, ids, false, Consistency.LINEARIZABLE).presentCount())
+            assertThat(client.on(points).retrieve(RetrieveRequest.of(ids)))
                     .as("with node 1 stopped, the quorum depends on node 0")
-                    .isEqualTo(ids.length);
+                    .hasSize(ids.length);
         }
     }
 

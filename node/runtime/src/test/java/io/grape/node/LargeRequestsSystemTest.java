@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.SearchResult;
-import io.grape.client.StoredPoint;
+import io.grape.client.PlainMessages;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.QueryResult;
 import io.grape.client.session.AeronNetwork;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.ReplyHandler;
@@ -20,10 +20,13 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.Vector;
+import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
@@ -90,13 +93,12 @@ class LargeRequestsSystemTest {
         PointBatch batch = new PointBatch(DIMENSION);
         LongFunction<byte[]> payloads = id -> payload(id, id == 7 ? 1 << 20 : 100);
         LongStream.range(0, points).forEach(id -> batch.add(id, vector(id), payloads.apply(id)));
-        assertThat(client.upsert(wide, batch).changed()).isEqualTo(points);
+        assertThat(client.bulk().upsert(wide, batch).changed()).isEqualTo(points);
         long[] ids = LongStream.range(0, points).toArray();
-        List<StoredPoint> stored =
-                client.get(wide, ids, true, Consistency.LINEARIZABLE).points();
+        List<Hit> stored = client.on(wide).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < points; id++) {
             assertThat(stored.get(id).vector()).isEqualTo(vector(id));
-            assertThat(stored.get(id).payload()).isEqualTo(payloads.apply(id));
+            assertThat(stored.get(id).payload()).isEqualTo(Payloads.parse(payloads.apply(id)));
         }
         QueryRequest top = QueryRequest.nearest(vector(0))
                 .limit(points)
@@ -130,29 +132,34 @@ class LargeRequestsSystemTest {
         try (GrapeClient writer = nodes.connect(Duration.ofSeconds(60))) {
             nodes.stop(3);
             // A sequenced write is never split.
-            position = writer.sequenced().upsertAsync(large, batch, 1).join().position();
+            position = writer.bulk()
+                    .sequenced()
+                    .upsertAsync(large, batch, 1)
+                    .join()
+                    .position();
             batch.add(3, new float[] {3}, payload);
-            assertThatThrownBy(writer.sequenced().upsertAsync(large, batch, 2)::join)
+            assertThatThrownBy(writer.bulk().sequenced().upsertAsync(large, batch, 2)::join)
                     .hasMessageContaining("maximum is " + MessageLimits.MAX_ENTRY_BYTES);
         } finally {
             nodes.start(3);
         }
         try (GrapeClient replica = nodes.connectTo(3)) {
-            assertThat(replica.get(large, new long[] {2}, true, Consistency.atLeast(position))
-                            .points()
+            assertThat(replica.on(large)
+                            .withConsistency(Consistency.atLeast(position))
+                            .retrieve(RetrieveRequest.of(2).withVectors(VectorSelector.ALL))
                             .getFirst()
                             .payload())
-                    .isEqualTo(payload);
+                    .isEqualTo(Payloads.parse(payload));
             assertThat(replica.changes(position)
                             .poll(Duration.ofSeconds(60))
                             .getFirst()
                             .points()
                             .getLast()
                             .payload())
-                    .isEqualTo(payload);
+                    .isEqualTo(Payloads.parse(payload));
         }
         long[] repeated = LongStream.generate(() -> 1).limit(17).toArray();
-        assertThatThrownBy(() -> client.get(large, repeated, true, Consistency.LINEARIZABLE))
+        assertThatThrownBy(() -> PlainMessages.get(client, large, repeated))
                 .hasMessageContainingAll("maximum is " + MessageLimits.MAX_REPLY_BYTES, "fewer points");
     }
 
@@ -161,24 +168,25 @@ class LargeRequestsSystemTest {
         CollectionInfo line = client.createCollection("line", 1, Metric.EUCLIDEAN);
         PointBatch batch = new PointBatch(1);
         IntStream.range(0, 3000).forEach(i -> batch.add(i % 1000, new float[] {i}));
-        client.upsert(line, batch);
-        long[] ids = LongStream.range(0, 70_000).map(i -> i % 1000).toArray();
-        List<StoredPoint> points =
-                client.get(line, ids, true, Consistency.LINEARIZABLE).points();
+        client.bulk().upsert(line, batch);
+        long[] ids = LongStream.range(0, 70_000).toArray();
+        List<Hit> points = client.on(line).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         assertThat(points.stream()
                         .mapToLong(point -> (long) point.vector()[0] - 2000)
                         .toArray())
-                .isEqualTo(ids);
+                .isEqualTo(Arrays.copyOf(ids, 1000));
 
-        float[][] queries =
-                IntStream.range(0, 70).mapToObj(i -> new float[] {2000 + i}).toArray(float[][]::new);
-        List<SearchResult> results =
-                client.on(line).searchBatch(queries, MessageLimits.MAX_K, Consistency.LINEARIZABLE);
-        for (int i = 0; i < queries.length; i++) {
+        List<QueryRequest> queries = IntStream.range(0, 70)
+                .mapToObj(i -> QueryRequest.nearest(2000 + i).limit(MessageLimits.MAX_K))
+                .toList();
+        List<QueryResult> results = client.on(line).queryBatch(queries);
+        for (int i = 0; i < queries.size(); i++) {
             assertThat(results.get(i).hits()).hasSize(1000);
-            assertThat(results.get(i).hits().getFirst().id()).isEqualTo(i);
+            assertThat(results.get(i).hits().getFirst().id().number()).isEqualTo(i);
         }
-        assertThat(client.delete(line, LongStream.range(500, 70_000).toArray()).changed())
+        assertThat(PlainMessages.delete(
+                                client, line, LongStream.range(500, 70_000).toArray(), null)
+                        .changed())
                 .isEqualTo(500);
     }
 

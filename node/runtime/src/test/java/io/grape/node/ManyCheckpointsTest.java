@@ -2,10 +2,10 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.model.schema.Metric;
 import io.grape.store.config.NodeLimits;
 import java.lang.management.BufferPoolMXBean;
@@ -37,7 +37,7 @@ class ManyCheckpointsTest {
             for (int id = 0; id < POINTS; id++) {
                 batch.add(id, new float[] {id});
             }
-            assertThat(client.upsert(points, batch).positions()).hasSize(GROUPS);
+            assertThat(client.bulk().upsert(points, batch).positions()).hasSize(GROUPS);
             threadsBefore = startedThreads();
             directMibBefore = directMib();
         }

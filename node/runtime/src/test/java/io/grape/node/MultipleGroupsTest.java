@@ -5,17 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.BatchIngestor;
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.SearchHit;
-import io.grape.client.SearchResult;
-import io.grape.client.WriteResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
@@ -77,15 +79,16 @@ class MultipleGroupsTest {
             assertThat(client.groupIds()).containsExactly(1, 2, 3);
             CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
             assertThat(node.leaderNodeId()).isZero();
-            WriteResult written = client.upsert(points, batch(0, POINTS));
+            WriteResult written = client.bulk().upsert(points, batch(0, POINTS));
             assertThat(written.changed()).isEqualTo(POINTS);
             assertThat(written.positions()).extracting(Position::groupId).containsExactlyInAnyOrder(1, 2, 3);
             assertAllPoints(client, Consistency.atLeast(written.positions()));
             assertConditionFailsInOneGroupOnly(client, points);
             ingestAndDelete(client, points);
-            assertThatThrownBy(() -> client.upsert(
-                            new CollectionInfo(CollectionDefinition.of(99, "no", 1, points.metric()), 0, 0, 0),
-                            batch(0, 1)))
+            assertThatThrownBy(() -> client.bulk()
+                            .upsert(
+                                    new CollectionInfo(CollectionDefinition.of(99, "no", 1, points.metric()), 0, 0, 0),
+                                    batch(0, 1)))
                     .isInstanceOfSatisfying(
                             GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.UNKNOWN_COLLECTION));
         }
@@ -105,16 +108,24 @@ class MultipleGroupsTest {
         CollectionInfo points = client.collection("points");
         assertThat(points.points()).isEqualTo(POINTS);
         long[] ids = LongStream.rangeClosed(0, POINTS).map(i -> POINTS - i).toArray();
-        GetResult result = client.get(points, ids, true, consistency);
-        assertThat(result.points().getFirst().isPresent()).isFalse();
-        assertThat(result.presentCount()).isEqualTo(POINTS);
+        List<Hit> result = client.on(points)
+                .withConsistency(consistency)
+                .retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
+
+        assertThat(result).hasSize(POINTS);
         for (int i = 1; i < ids.length; i++) {
-            assertThat(result.points().get(i).vector()).containsExactly(ids[i]);
-            assertThat(result.points().get(i).payload()).isEqualTo(TestPayloads.of(ids[i]));
+            assertThat(result.get(i - 1).vector()).containsExactly(ids[i]);
+            assertThat(result.get(i - 1).payload()).isEqualTo(TestPayloads.tree(ids[i]));
         }
-        SearchResult nearest = client.search(points, new float[] {100.25f}, 5, consistency);
-        assertThat(nearest.hits()).extracting(SearchHit::id).containsExactly(100L, 101L, 99L, 102L, 98L);
-        assertThat(nearest.scanned()).as("rows of all groups").isGreaterThanOrEqualTo(POINTS);
+        QueryResult nearest = client.on(points)
+                .withConsistency(consistency)
+                .query(QueryRequest.nearest(100.25f).limit(5));
+        assertThat(nearest.hits()).extracting(hit -> hit.id().number()).containsExactly(100L, 101L, 99L, 102L, 98L);
+        assertThat(nearest.plans().stream()
+                        .mapToLong(group -> group.plan().scanned())
+                        .sum())
+                .as("rows of all groups")
+                .isGreaterThanOrEqualTo(POINTS);
         assertThat(nearest.positions()).hasSize(3);
     }
 
@@ -122,7 +133,7 @@ class MultipleGroupsTest {
     private static void assertConditionFailsInOneGroupOnly(GrapeClient client, CollectionInfo points) {
         PointBatch batch =
                 batch(0, POINTS).add(7, new float[] {7}, TestPayloads.of(7)).ifAbsent();
-        assertThatThrownBy(() -> client.upsert(points, batch))
+        assertThatThrownBy(() -> client.bulk().upsert(points, batch))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.VERSION_MISMATCH))
                 .hasMessageContaining("2 of the 3 groups involved in the write committed their part");
@@ -138,7 +149,7 @@ class MultipleGroupsTest {
         }
         assertThat(client.collection("points").points()).isEqualTo(2 * POINTS);
         long[] ids = LongStream.range(POINTS, 2 * POINTS).toArray();
-        assertThat(client.delete(points, ids).changed()).isEqualTo(POINTS);
+        assertThat(client.on(points).delete(ids).changed()).isEqualTo(POINTS);
     }
 
     private static final class FailFastListener implements BatchIngestor.Listener {

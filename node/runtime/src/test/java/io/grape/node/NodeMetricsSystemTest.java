@@ -3,10 +3,10 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
@@ -29,8 +29,8 @@ class NodeMetricsSystemTest {
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
-            client.upsert(points, new PointBatch(2).add(1, new float[] {1, 2}, new byte[0]));
-            client.search(points, new float[] {1, 2}, 1, Consistency.LINEARIZABLE);
+            client.bulk().upsert(points, new PointBatch(2).add(1, new float[] {1, 2}, new byte[0]));
+            client.on(points).query(QueryRequest.nearest(1, 2).limit(1));
             assertThat(get(node, "/metrics"))
                     .contains("grape_node_info{node=\"0\",version=")
                     .contains("grape_ready 1.0")

@@ -2,23 +2,24 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.SearchHit;
-import io.grape.client.SearchResult;
-import io.grape.client.StoredPoint;
-import io.grape.client.UpdateResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.feed.Change;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
@@ -85,7 +86,7 @@ class OperationsDuringMigrationTest {
             for (int id = from; id < from + 80; id++) {
                 batch.add(id, new float[] {id}, TestPayloads.of(round));
             }
-            assertThat(writer.upsert(points, batch).changed()).isEqualTo(80);
+            assertThat(writer.bulk().upsert(points, batch).changed()).isEqualTo(80);
         }
     }
 
@@ -130,15 +131,15 @@ class OperationsDuringMigrationTest {
         AtomicInteger rounds = new AtomicInteger();
 
         runDuringMigrations(48, () -> {
-            UpdateResult result = counters.update(
+            WriteResult result = counters.update(
                     Update.increment(Selector.where(Filter.all()), "a", 1),
                     Update.increment(Selector.ids(ids), "b", 1));
             assertThat(result.changed()).isEqualTo(2 * POINTS);
             rounds.incrementAndGet();
         });
 
-        assertThat(client.get(info, ids, true, Consistency.LINEARIZABLE).points())
-                .extracting(point -> Payloads.parse(point.payload()))
+        assertThat(client.on(info).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
+                .extracting(point -> point.payload())
                 .containsOnly(Payloads.of(Map.of("a", rounds.get(), "b", rounds.get())));
         assertThat(counters.update(Update.delete(Selector.where(Filter.all()))).changed())
                 .isEqualTo(POINTS);
@@ -154,17 +155,15 @@ class OperationsDuringMigrationTest {
         List<Long> stored = new ArrayList<>();
 
         runDuringMigrations(49, () -> {
-            client.upsert(info, batch);
-            client.get(info, ids, false, Consistency.LINEARIZABLE)
-                    .points()
-                    .forEach(point -> stored.add(point.version()));
+            client.bulk().upsert(info, batch);
+            client.on(info).retrieve(RetrieveRequest.of(ids)).forEach(point -> stored.add(point.version()));
         });
 
         assertThat(Stream.of(1, 2)
                         .flatMap(group -> readChanges(group).stream())
                         .filter(change -> change.collectionId() == info.id())
                         .flatMap(change -> change.points().stream())
-                        .map(StoredPoint::version)
+                        .map(Hit::version)
                         .sorted()
                         .toList())
                 .isEqualTo(stored.stream().sorted().toList())
@@ -208,14 +207,20 @@ class OperationsDuringMigrationTest {
 
     @Test
     void batchAndSingleSearchesReturnEveryPointOnce() throws InterruptedException {
-        float[][] queries = {{0}, {POINTS}};
+        List<QueryRequest> queries = List.of(
+                QueryRequest.nearest(0).limit(POINTS),
+                QueryRequest.nearest(POINTS).limit(POINTS));
         runDuringMigrations(3, () -> {
-            for (SearchResult result : client.on(points).searchBatch(queries, POINTS, Consistency.LINEARIZABLE)) {
-                assertThat(result.hits()).extracting(SearchHit::id).containsExactlyInAnyOrderElementsOf(allIds());
+            for (QueryResult result : client.on(points).queryBatch(queries)) {
+                assertThat(result.hits())
+                        .extracting(hit -> hit.id().number())
+                        .containsExactlyInAnyOrderElementsOf(allIds());
             }
-            assertThat(client.search(points, queries[0], POINTS, Consistency.LOCAL)
+            assertThat(client.on(points)
+                            .withConsistency(Consistency.LOCAL)
+                            .query(QueryRequest.nearest(0).limit(POINTS))
                             .hits())
-                    .extracting(SearchHit::id)
+                    .extracting(hit -> hit.id().number())
                     .containsExactlyElementsOf(allIds());
         });
     }
@@ -226,10 +231,9 @@ class OperationsDuringMigrationTest {
         long[] ids = LongStream.range(0, POINTS).toArray();
         runDuringMigrations(
                 4,
-                () -> assertThat(client.get(points, ids, true, Consistency.LINEARIZABLE)
-                                .points())
-                        .allMatch(StoredPoint::isPresent)
-                        .extracting(StoredPoint::idLow)
+                () -> assertThat(client.on(points)
+                                .retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
+                        .extracting(hit -> hit.id().number())
                         .containsExactlyElementsOf(allIds()));
     }
 
@@ -308,10 +312,12 @@ class OperationsDuringMigrationTest {
             if (change.collectionId() != points.id()) {
                 continue;
             }
-            for (StoredPoint point : change.points()) {
-                int shard = client.shards().table().shardOf(points.id(), 0, point.idLow());
+            for (Hit point : change.points()) {
+                int shard = client.shards()
+                        .table()
+                        .shardOf(points.id(), 0, point.id().number());
                 writesByPoint
-                        .computeIfAbsent(point.idLow(), id -> new ArrayList<>())
+                        .computeIfAbsent(point.id().number(), id -> new ArrayList<>())
                         .add(new ObservedWrite(
                                 epochs.getOrDefault(shard, 1L),
                                 change.position().index(),

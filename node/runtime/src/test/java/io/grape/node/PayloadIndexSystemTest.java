@@ -3,9 +3,9 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.QueryResult;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.QueryResult;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.query.QueryRequest;

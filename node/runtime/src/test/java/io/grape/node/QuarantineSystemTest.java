@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
-import io.grape.client.PointBatch;
-import io.grape.client.WriteResult;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.WriteResult;
 import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
@@ -70,14 +73,18 @@ class QuarantineSystemTest {
             nodes.stop(absent);
             String file = corrupt(nodes.directoryOf(damaged));
 
-            assertIntact(client.get(points, IDS, true, Consistency.LINEARIZABLE));
+            assertIntact(client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
             // A client with one endpoint prefers that node for reads that need no leader.
             try (GrapeClient nearby = GrapeClient.connect(ClientConfig.builder()
                     .endpoint(nodes.node(damaged).config().endpoint())
                     .requestTimeout(TIMEOUT)
                     .build())) {
-                assertIntact(nearby.get(points, IDS, true, Consistency.atLeast(written.positions())));
-                assertIntact(nearby.get(points, IDS, true, Consistency.LOCAL));
+                assertIntact(nearby.on(points)
+                        .withConsistency(Consistency.atLeast(written.positions()))
+                        .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+                assertIntact(nearby.on(points)
+                        .withConsistency(Consistency.LOCAL)
+                        .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
             }
             load(client, points);
 
@@ -97,9 +104,10 @@ class QuarantineSystemTest {
             nodes.start(absent);
             awaitRepair(nodes, damaged);
             assertThat(status(client, damaged).term()).isGreaterThanOrEqualTo(term);
-            assertIntact(client.node(damaged)
-                    .getAsync(points, IDS, true, Consistency.atLeast(written.positions()))
-                    .join());
+            assertIntact(client.on(points)
+                    .onNode(damaged)
+                    .withConsistency(Consistency.atLeast(written.positions()))
+                    .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
             Wait.until(
                     "green",
                     () -> IntStream.rangeClosed(1, 3)
@@ -116,8 +124,10 @@ class QuarantineSystemTest {
             String file = corrupt(nodes.directoryOf(1));
 
             for (ThrowingCallable request : List.<ThrowingCallable>of(
-                    () -> client.get(points, IDS, true, Consistency.LINEARIZABLE),
-                    () -> client.search(points, vector(1), 1, Consistency.LOCAL))) {
+                    () -> client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)),
+                    () -> client.on(points)
+                            .withConsistency(Consistency.LOCAL)
+                            .query(QueryRequest.nearest(vector(1)).limit(1)))) {
                 assertThatThrownBy(request)
                         .isInstanceOfSatisfying(
                                 GrapeException.class,
@@ -164,7 +174,7 @@ class QuarantineSystemTest {
             client.shards().move(1, 2);
 
             Wait.until("the migration", () -> status(client, intact).points() == 0);
-            assertIntact(client.get(points, IDS, true, Consistency.LINEARIZABLE));
+            assertIntact(client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
             awaitRepair(nodes, damaged);
         }
     }
@@ -187,8 +197,10 @@ class QuarantineSystemTest {
                         .allMatch(group -> group.members().size() >= 4);
                 return isRepaired(nodes, 1) && isRepaired(nodes, 2);
             });
-            assertIntact(client.node(1).get(points, IDS, true));
-            assertIntact(client.node(2).get(points, IDS, true));
+            assertIntact(
+                    client.on(points).onNode(1).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+            assertIntact(
+                    client.on(points).onNode(2).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
         }
     }
 
@@ -203,7 +215,10 @@ class QuarantineSystemTest {
                     "a checkpoint",
                     () -> nodes.node(2).checkpointCounters(GROUP).lastIndex() >= index);
             corrupt(nodes.directoryOf(2));
-            assertThatThrownBy(() -> client.node(2).get(points, IDS, true)).hasMessageContaining("quarantined");
+            assertThatThrownBy(() -> client.on(points)
+                            .onNode(2)
+                            .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)))
+                    .hasMessageContaining("quarantined");
             load(client, points);
             load(client, points);
 
@@ -214,7 +229,7 @@ class QuarantineSystemTest {
                     .orElseThrow();
             byte[] payload = ("{\"text\":\"" + "x".repeat(1 << 20) + "\"}").getBytes(StandardCharsets.UTF_8);
             for (int i = 0; i < 64; i++) {
-                client.upsert(points, new PointBatch(4).add(id, vector(id), payload));
+                client.bulk().upsert(points, new PointBatch(4).add(id, vector(id), payload));
             }
             Wait.until(
                     "a recycled segment",
@@ -258,13 +273,14 @@ class QuarantineSystemTest {
     private static WriteResult load(GrapeClient client, CollectionInfo points) {
         PointBatch batch = new PointBatch(4);
         LongStream.of(IDS).forEach(id -> batch.add(id, vector(id)));
-        return client.upsert(points, batch);
+        return client.bulk().upsert(points, batch);
     }
 
-    private static void assertIntact(GetResult result) {
-        assertThat(result.points())
+    private static void assertIntact(List<Hit> result) {
+        assertThat(result)
                 .hasSize(IDS.length)
-                .allSatisfy(point -> assertThat(point.vector()).isEqualTo(vector(point.id())));
+                .allSatisfy(point ->
+                        assertThat(point.vector()).isEqualTo(vector(point.id().number())));
     }
 
     private static NodeStatus status(GrapeClient client, int nodeId) {

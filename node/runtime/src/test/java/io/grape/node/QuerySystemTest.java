@@ -11,10 +11,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.QueryResult;
-import io.grape.client.SearchHit;
+import io.grape.client.collection.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.GeoPoint;
@@ -334,13 +332,12 @@ class QuerySystemTest {
                         .map(QueryResult::hits)
                         .toList());
         assertThat(results).allSatisfy(hits -> assertThat(hits).isNotEmpty());
-        List<SearchHit> plain = read(
+        List<Hit> plain = read(
                 "tied",
-                points -> points.searchBatch(new float[][] {{1, 2}}, 25, true, Consistency.LINEARIZABLE)
-                        .getFirst()
+                points -> points.query(QueryRequest.nearest(1, 2).limit(25).exact(true))
                         .hits());
         assertThat(plain)
-                .extracting(hit -> PointId.of(hit.id()))
+                .extracting(Hit::id)
                 .isEqualTo(results.getFirst().stream().map(Hit::id).toList());
         List<HitGroup> groups =
                 read("tied", points -> points.queryGroups(dense.limit(5).groupBy("tags")));

@@ -3,7 +3,7 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.NodeStatus;
 import io.grape.model.Point;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;

@@ -1,13 +1,13 @@
 package io.grape.node;
 
-import static io.grape.client.Consistency.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.SearchOptions;
+import io.grape.client.PlainMessages;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.SearchOptions;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.ScrollRequest;
@@ -57,7 +57,7 @@ class RejectionMessagesTest {
         films = client.createCollection("films", 2, Metric.COSINE);
         books = client.createCollection("books", 2, Metric.DOT);
         for (int id = 1; id <= 3; id++) {
-            client.upsert(films, new PointBatch(2).add(id, QUERY, TestPayloads.ofLength(60_000)));
+            client.bulk().upsert(films, new PointBatch(2).add(id, QUERY, TestPayloads.ofLength(60_000)));
         }
         // A new leader commits its configured limits asynchronously.
         Wait.until("the collection limit to apply", RejectionMessagesTest::isAtLimit);
@@ -93,13 +93,13 @@ class RejectionMessagesTest {
         return Stream.of(
                 rejection(
                         ErrorCode.INVALID_K,
-                        () -> client.search(films, QUERY, 501, LOCAL),
+                        () -> PlainMessages.search(client, films, QUERY, 501, SearchOptions.DEFAULT),
                         "k is 501",
                         "1 and 500",
                         "limits.max-k"),
                 rejection(
                         ErrorCode.INVALID_K,
-                        () -> client.on(films).searchBatch(new float[][] {QUERY}, 0, LOCAL),
+                        () -> PlainMessages.searchBatch(client, films, 0, new float[][] {QUERY}),
                         "k is 0",
                         "1 and 500"),
                 rejection(
@@ -116,7 +116,7 @@ class RejectionMessagesTest {
                         "omit"),
                 rejection(
                         ErrorCode.NOT_FINITE,
-                        () -> client.on(films).searchBatch(new float[][] {QUERY, {1, Float.NaN}}, 1, LOCAL),
+                        () -> PlainMessages.searchBatch(client, films, 1, new float[][] {QUERY, {1, Float.NaN}}),
                         "query 1 has NaN at index 1"),
                 rejection(
                         ErrorCode.VALIDATION_FAILED,
@@ -125,7 +125,7 @@ class RejectionMessagesTest {
                         "from 1"),
                 rejection(
                         ErrorCode.UNKNOWN_COLLECTION,
-                        () -> client.search(dropped, QUERY, 1, LOCAL),
+                        () -> PlainMessages.search(client, dropped, QUERY, 1, SearchOptions.DEFAULT),
                         "id 1",
                         "by name"));
     }
@@ -145,11 +145,11 @@ class RejectionMessagesTest {
                         "embedding model"),
                 rejection(
                         ErrorCode.PAYLOAD_TOO_LARGE,
-                        () -> client.upsert(films, new PointBatch(2).add(17, QUERY, new byte[5_000_000])),
+                        () -> client.bulk().upsert(films, new PointBatch(2).add(17, QUERY, new byte[5_000_000])),
                         "point 17",
                         "5000000",
                         "4194304"),
-                rejection(ErrorCode.UNKNOWN_COLLECTION, () -> client.delete(dropped, 1), "id 1", "by name"));
+                rejection(ErrorCode.UNKNOWN_COLLECTION, () -> client.on(dropped).delete(1), "id 1", "by name"));
     }
 
     static Stream<Arguments> administration() {
@@ -218,10 +218,10 @@ class RejectionMessagesTest {
     }
 
     private static void search(SearchOptions options) {
-        client.search(films, QUERY, 1, LOCAL, options);
+        PlainMessages.search(client, films, QUERY, 1, options);
     }
 
     private static void upsert(float... vector) {
-        client.upsert(films, new PointBatch(vector.length).add(17, vector));
+        client.bulk().upsert(films, new PointBatch(vector.length).add(17, vector));
     }
 }

@@ -3,11 +3,12 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.sbe.EntryType;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
@@ -50,7 +51,8 @@ class ReplicaLifecycleSystemTest {
                 int from = members(client).getFirst();
                 client.admin().moveReplica(GROUP, from, 3 - from);
                 Wait.until("the deletion", () -> {
-                    assertThat(client.search(points, new float[] {0}, POINTS, Consistency.LINEARIZABLE)
+                    assertThat(client.on(points)
+                                    .query(QueryRequest.nearest(0).limit(POINTS))
                                     .hits())
                             .hasSize(POINTS);
                     return !Files.exists(nodes.directoryOf(from).resolve("checkpoints/1"))
@@ -153,7 +155,7 @@ class ReplicaLifecycleSystemTest {
             assertThat(client.node(3).statusAsync(GROUP).join().points()).isEqualTo(POINTS);
 
             nodes.stop(1);
-            client.upsert(points, new PointBatch(1).add(POINTS, new float[] {0}));
+            client.bulk().upsert(points, new PointBatch(1).add(POINTS, new float[] {0}));
             client.createCollection("more", 1, Metric.DOT);
             assertThat(client.on(points).count(Consistency.LINEARIZABLE).points())
                     .isEqualTo(POINTS + 1);
@@ -207,7 +209,7 @@ class ReplicaLifecycleSystemTest {
     private static CollectionInfo load(GrapeClient client) {
         CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
         for (int id = 0; id < POINTS; id++) {
-            client.upsert(points, new PointBatch(1).add(id, new float[] {id}));
+            client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}));
         }
         return points;
     }

@@ -3,14 +3,16 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.ReplicaPlacement;
-import io.grape.client.WriteResult;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.WriteResult;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.config.CheckpointSettings;
@@ -168,12 +170,15 @@ class SelfRepairSystemTest {
                         && hasThreeVoters(client.admin().placement()));
         Consistency current = Consistency.atLeast(write(1).positions());
         for (int id : NODES.keySet()) {
-            assertThat(client.node(id)
-                            .getAsync(points, LongStream.range(0, count).toArray(), true, current)
-                            .join()
-                            .points())
+            assertThat(client.on(points)
+                            .onNode(id)
+                            .withConsistency(current)
+                            .retrieve(RetrieveRequest.of(
+                                            LongStream.range(0, count).toArray())
+                                    .withVectors(VectorSelector.ALL)))
                     .hasSize((int) count)
-                    .allMatch(point -> Arrays.equals(point.vector(), vector(point.id())));
+                    .allMatch(point ->
+                            Arrays.equals(point.vector(), vector(point.id().number())));
         }
     }
 
@@ -221,7 +226,7 @@ class SelfRepairSystemTest {
         for (int i = 0; i < more; i++, count++) {
             batch.add(count, vector(count));
         }
-        return client.upsert(points, batch);
+        return client.bulk().upsert(points, batch);
     }
 
     private static float[] vector(long id) {

@@ -2,15 +2,20 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Wait;
 import io.grape.store.testing.TestPayloads;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -77,7 +82,7 @@ class ShardMigrationTest {
                     for (int id = from; id < from + 20; id++) {
                         batch.add(id, new float[] {id}, TestPayloads.of(round));
                     }
-                    client.upsert(points, batch);
+                    client.bulk().upsert(points, batch);
                     for (int id = from; id < from + 20; id++) {
                         acknowledged[id] = round;
                     }
@@ -89,24 +94,25 @@ class ShardMigrationTest {
 
     /** A search must return each point at most once. The client retries searches that overlap an ownership change. */
     private static void assertNoDuplicateHits(GrapeClient client, CollectionInfo points) {
-        assertThat(client.search(points, new float[] {200}, POINTS, Consistency.LOCAL)
+        assertThat(client.on(points)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(200).limit(POINTS))
                         .hits())
-                .extracting(hit -> hit.id())
+                .extracting(hit -> hit.id().number())
                 .doesNotHaveDuplicates();
     }
 
     private static void assertAcknowledgedWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < POINTS; id++) {
-            assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
-            assertThat(result.points().get(id).payload())
-                    .as("point %d", id)
-                    .isEqualTo(TestPayloads.of(acknowledged[id]));
+            assertThat(result.get(id).id()).isEqualTo(PointId.of(id));
+            assertThat(result.get(id).payload()).as("point %d", id).isEqualTo(TestPayloads.tree(acknowledged[id]));
         }
-        assertThat(client.search(points, new float[] {200}, POINTS, Consistency.LINEARIZABLE)
+        assertThat(client.on(points)
+                        .query(QueryRequest.nearest(200).limit(POINTS))
                         .hits())
-                .extracting(hit -> hit.id())
+                .extracting(hit -> hit.id().number())
                 .hasSize(POINTS)
                 .doesNotHaveDuplicates();
     }

@@ -4,16 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
-import io.grape.client.PointBatch;
-import io.grape.client.SearchResult;
-import io.grape.client.WriteResult;
+import io.grape.client.PlainMessages;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.SearchOptions;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
@@ -23,6 +29,7 @@ import io.grape.store.testing.TestPayloads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,28 +66,33 @@ class SingleNodeTest {
     @Order(1)
     void upsertsSearchesReplacesAndDeletesPoints() {
         CollectionInfo words = client.createCollection("words", 2, Metric.EUCLIDEAN);
-        WriteResult written = client.upsert(
-                words,
-                new PointBatch(2)
-                        .add(1, new float[] {0, 0}, TestPayloads.of("origin"))
-                        .add(2, new float[] {3, 4}, TestPayloads.of("five"))
-                        .add(3, new float[] {1, 0}));
+        WriteResult written = client.bulk()
+                .upsert(
+                        words,
+                        new PointBatch(2)
+                                .add(1, new float[] {0, 0}, TestPayloads.of("origin"))
+                                .add(2, new float[] {3, 4}, TestPayloads.of("five"))
+                                .add(3, new float[] {1, 0}));
         assertThat(written.changed()).isEqualTo(3);
 
-        SearchResult beforeUpdate = client.search(words, new float[] {0, 0}, 2, Consistency.LINEARIZABLE);
-        assertThat(beforeUpdate.hits()).extracting(hit -> hit.id()).containsExactly(1L, 3L);
+        QueryResult beforeUpdate =
+                client.on(words).query(QueryRequest.nearest(0, 0).limit(2));
+        assertThat(beforeUpdate.hits()).extracting(hit -> hit.id().number()).containsExactly(1L, 3L);
         assertThat(beforeUpdate.hits().get(1).score()).isEqualTo(1.0f);
 
-        client.upsert(words, new PointBatch(2).add(3, new float[] {30, 40}));
-        assertThat(client.delete(words, 1, 99).changed()).isEqualTo(1);
-        SearchResult afterUpdate = client.search(words, new float[] {0, 0}, 10, Consistency.LINEARIZABLE);
-        assertThat(afterUpdate.hits()).extracting(hit -> hit.id()).containsExactly(2L, 3L);
+        client.bulk().upsert(words, new PointBatch(2).add(3, new float[] {30, 40}));
+        assertThat(client.on(words).delete(1, 99).changed()).isEqualTo(1);
+        QueryResult afterUpdate =
+                client.on(words).query(QueryRequest.nearest(0, 0).limit(10));
+        assertThat(afterUpdate.hits()).extracting(hit -> hit.id().number()).containsExactly(2L, 3L);
         assertThat(afterUpdate.hits()).extracting(hit -> hit.score()).containsExactly(5.0f, 50.0f);
 
-        GetResult result = client.get(words, new long[] {2, 1}, true, Consistency.LINEARIZABLE);
-        assertThat(result.points().get(0).vector()).containsExactly(3, 4);
-        assertThat(result.points().get(0).payload()).isEqualTo(TestPayloads.of("five"));
-        assertThat(result.points().get(1).isPresent()).isFalse();
+        List<Hit> result = client.on(words).retrieve(RetrieveRequest.of(2, 1).withVectors(VectorSelector.ALL));
+        assertThat(result.get(0).vector()).containsExactly(3, 4);
+        assertThat(result.get(0).payload()).isEqualTo(TestPayloads.tree("five"));
+        assertThat(result).hasSize(1);
+        assertThat(PlainMessages.get(client, words, 1, 2))
+                .containsExactly(Point.of(2, new float[] {3, 4}, Map.of("v", "five")));
     }
 
     @Test
@@ -96,8 +108,13 @@ class SingleNodeTest {
         client.dropCollection("twice");
         assertThat(client.listCollections()).extracting(CollectionInfo::name).doesNotContain("twice");
         assertRejected(
-                () -> client.upsert(first, new PointBatch(3).add(1, new float[3])), ErrorCode.UNKNOWN_COLLECTION);
-        assertRejected(() -> client.search(first, new float[3], 1, Consistency.LOCAL), ErrorCode.UNKNOWN_COLLECTION);
+                () -> client.bulk().upsert(first, new PointBatch(3).add(1, new float[3])),
+                ErrorCode.UNKNOWN_COLLECTION);
+        assertRejected(
+                () -> client.on(first)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(new float[3]).limit(1)),
+                ErrorCode.UNKNOWN_COLLECTION);
     }
 
     @Test
@@ -105,16 +122,20 @@ class SingleNodeTest {
     void invalidVectorRejectsWholeBatch() {
         CollectionInfo dot = client.createCollection("bad-dot", 2, Metric.DOT);
         CollectionInfo cosine = client.createCollection("bad-cosine", 2, Metric.COSINE);
-        assertRejected(() -> client.upsert(dot, new PointBatch(3).add(1, new float[3])), ErrorCode.DIMENSION_MISMATCH);
+        assertRejected(
+                () -> client.bulk().upsert(dot, new PointBatch(3).add(1, new float[3])), ErrorCode.DIMENSION_MISMATCH);
         for (float bad : new float[] {Float.NaN, Float.POSITIVE_INFINITY, Float.NEGATIVE_INFINITY}) {
             PointBatch batch = new PointBatch(2).add(1, new float[] {1, 1}).add(2, new float[] {1, bad});
-            assertRejected(() -> client.upsert(dot, batch), ErrorCode.NOT_FINITE);
+            assertRejected(() -> client.bulk().upsert(dot, batch), ErrorCode.NOT_FINITE);
         }
         assertRejected(
-                () -> client.upsert(cosine, new PointBatch(2).add(1, new float[] {3e38f, 0})), ErrorCode.NOT_FINITE);
-        assertRejected(() -> client.upsert(dot, new PointBatch(2)), ErrorCode.EMPTY_BATCH);
+                () -> client.bulk().upsert(cosine, new PointBatch(2).add(1, new float[] {3e38f, 0})),
+                ErrorCode.NOT_FINITE);
+        assertRejected(() -> client.bulk().upsert(dot, new PointBatch(2)), ErrorCode.EMPTY_BATCH);
         assertThat(client.collection("bad-dot").points()).isZero();
-        assertThat(client.upsert(dot, new PointBatch(2).add(1, new float[2])).changed())
+        assertThat(client.bulk()
+                        .upsert(dot, new PointBatch(2).add(1, new float[2]))
+                        .changed())
                 .as("a zero vector is valid for the dot metric")
                 .isOne();
     }
@@ -124,19 +145,19 @@ class SingleNodeTest {
     void conditionalWriteRequiresMatchingVersion() {
         CollectionInfo collection = client.createCollection("conditional", 1, Metric.DOT);
         float[] vector = {1};
-        long first = client.upsert(collection, new PointBatch(1).add(7, vector).ifAbsent())
+        long first = client.bulk()
+                .upsert(collection, new PointBatch(1).add(7, vector).ifAbsent())
                 .position()
                 .index();
-        assertThat(client.get(collection, new long[] {7}, false, Consistency.LINEARIZABLE)
-                        .points())
+        assertThat(client.on(collection).retrieve(RetrieveRequest.of(7)))
                 .singleElement()
                 .satisfies(point -> assertThat(point.version()).isEqualTo(first));
         PointBatch conditionalBatch =
                 new PointBatch(1).add(8, vector).add(7, vector).ifVersion(first);
-        assertThat(client.upsert(collection, conditionalBatch).changed()).isEqualTo(2);
-        assertRejected(() -> client.upsert(collection, conditionalBatch), ErrorCode.VERSION_MISMATCH);
-        assertThatThrownBy(() ->
-                        client.deleteIf(collection, new long[] {8, 7}, new long[] {PointBatch.ANY_VERSION, first}))
+        assertThat(client.bulk().upsert(collection, conditionalBatch).changed()).isEqualTo(2);
+        assertRejected(() -> client.bulk().upsert(collection, conditionalBatch), ErrorCode.VERSION_MISMATCH);
+        assertThatThrownBy(() -> PlainMessages.delete(
+                        client, collection, new long[] {8, 7}, new long[] {PointBatch.ANY_VERSION, first}))
                 .hasMessageContaining("the point at batch index 1 has version ")
                 .hasMessageContaining("the batch was not applied");
         assertThat(client.collection("conditional").points()).isEqualTo(2);
@@ -147,13 +168,31 @@ class SingleNodeTest {
     void rejectsInvalidSearches() {
         CollectionInfo cosine = client.createCollection("bad-search", 2, Metric.COSINE);
         float[] query = {1, 0};
-        assertRejected(() -> client.search(cosine, query, 0, Consistency.LOCAL), ErrorCode.INVALID_K);
-        assertRejected(() -> client.search(cosine, query, 1_000_000, Consistency.LOCAL), ErrorCode.INVALID_K);
-        assertRejected(() -> client.search(cosine, new float[3], 1, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
         assertRejected(
-                () -> client.search(cosine, new float[] {Float.NaN, 0}, 1, Consistency.LOCAL), ErrorCode.NOT_FINITE);
-        assertRejected(() -> client.search(cosine, new float[] {3e38f, 0}, 1, Consistency.LOCAL), ErrorCode.NOT_FINITE);
-        assertThat(client.search(cosine, query, 1, Consistency.LOCAL).hits()).isEmpty();
+                () -> PlainMessages.search(client, cosine, query, 0, SearchOptions.DEFAULT), ErrorCode.INVALID_K);
+        assertRejected(
+                () -> PlainMessages.search(client, cosine, query, 1_000_000, SearchOptions.DEFAULT),
+                ErrorCode.INVALID_K);
+        assertRejected(
+                () -> client.on(cosine)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(new float[3]).limit(1)),
+                ErrorCode.DIMENSION_MISMATCH);
+        assertRejected(
+                () -> client.on(cosine)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(Float.NaN, 0).limit(1)),
+                ErrorCode.NOT_FINITE);
+        assertRejected(
+                () -> client.on(cosine)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(3e38f, 0).limit(1)),
+                ErrorCode.NOT_FINITE);
+        assertThat(client.on(cosine)
+                        .withConsistency(Consistency.LOCAL)
+                        .query(QueryRequest.nearest(query).limit(1))
+                        .hits())
+                .isEmpty();
     }
 
     @Test
@@ -164,7 +203,7 @@ class SingleNodeTest {
         for (int i = 0; i < NodeLimits.defaults().maxBatchPoints() + 1; i++) {
             batch.add(i, new float[2]);
         }
-        assertThat(client.upsert(dot, batch).changed()).isEqualTo(batch.size());
+        assertThat(client.bulk().upsert(dot, batch).changed()).isEqualTo(batch.size());
     }
 
     @Test
@@ -172,9 +211,11 @@ class SingleNodeTest {
     void readAtWritePositionSeesWrite() {
         CollectionInfo dot = client.createCollection("positions", 2, Metric.DOT);
         for (int i = 1; i <= 50; i++) {
-            WriteResult written = client.upsert(dot, new PointBatch(2).add(i, new float[] {i, i}));
-            SearchResult found = client.search(dot, new float[] {1, 1}, 1, Consistency.atLeast(written.position()));
-            assertThat(found.hits().getFirst().id()).isEqualTo(i);
+            WriteResult written = client.bulk().upsert(dot, new PointBatch(2).add(i, new float[] {i, i}));
+            QueryResult found = client.on(dot)
+                    .withConsistency(Consistency.atLeast(written.position()))
+                    .query(QueryRequest.nearest(1, 1).limit(1));
+            assertThat(found.hits().getFirst().id().number()).isEqualTo(i);
         }
     }
 
@@ -215,7 +256,8 @@ class SingleNodeTest {
     void dataSurvivesRestart() throws Exception {
         CollectionInfo collection = client.createCollection("kept", 2, Metric.EUCLIDEAN);
         for (int i = 0; i < 300; i++) {
-            client.upsert(collection, new PointBatch(2).add(i % 100, new float[] {i, 1}, TestPayloads.of("p" + i)));
+            client.bulk()
+                    .upsert(collection, new PointBatch(2).add(i % 100, new float[] {i, 1}, TestPayloads.of("p" + i)));
         }
         NodeStatus before = client.status();
         client.close();
@@ -225,9 +267,10 @@ class SingleNodeTest {
         start();
         CollectionInfo recovered = client.collection("kept");
         assertThat(recovered.points()).isEqualTo(100);
-        GetResult result = client.get(recovered, new long[] {0, 99}, true, Consistency.LINEARIZABLE);
-        assertThat(result.points().get(0).vector()).containsExactly(200, 1);
-        assertThat(result.points().get(1).payload()).isEqualTo(TestPayloads.of("p299"));
+        List<Hit> result =
+                client.on(recovered).retrieve(RetrieveRequest.of(0, 99).withVectors(VectorSelector.ALL));
+        assertThat(result.get(0).vector()).containsExactly(200, 1);
+        assertThat(result.get(1).payload()).isEqualTo(TestPayloads.tree("p299"));
         NodeStatus after = client.status();
         assertThat(after.stateHash()).isEqualTo(before.stateHash());
         assertThat(after.points()).isEqualTo(before.points());

@@ -3,14 +3,15 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.SearchHit;
-import io.grape.client.SearchResult;
-import io.grape.client.StoredPoint;
-import io.grape.client.WriteResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.WriteResult;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
@@ -113,9 +114,11 @@ class SnapshotSystemTest {
             Wait.until(
                     "the last point",
                     () -> !client.node(3).listCollections().isEmpty() && hasPoint(client, collection, 3, 1_299));
-            SearchResult result = client.node(3).search(collection, new float[DIMENSION], 3);
+            QueryResult result = client.on(collection)
+                    .onNode(3)
+                    .query(QueryRequest.nearest(new float[DIMENSION]).limit(3));
             assertThat(result.exact()).isFalse();
-            assertThat(result.hits()).extracting(SearchHit::id).containsExactly(0L, 1L, 2L);
+            assertThat(result.hits()).extracting(hit -> hit.id().number()).containsExactly(0L, 1L, 2L);
             for (int node : List.of(1, 2)) {
                 Wait.until(
                         "the copies to be deleted",
@@ -141,9 +144,10 @@ class SnapshotSystemTest {
     }
 
     private static boolean hasPoint(GrapeClient client, CollectionInfo collection, int nodeId, int id) {
-        GetResult result = client.node(nodeId).get(collection, new long[] {id}, true);
-        StoredPoint point = result.points().getFirst();
-        return point.isPresent() && point.vector()[0] == id;
+        List<Hit> result = client.on(collection)
+                .onNode(nodeId)
+                .retrieve(RetrieveRequest.of(id).withVectors(VectorSelector.ALL));
+        return !result.isEmpty() && result.getFirst().vector()[0] == id;
     }
 
     private static void write(GrapeClient client, CollectionInfo collection, int from, int to) {
@@ -151,7 +155,7 @@ class SnapshotSystemTest {
         for (int id = from; id < to; id++) {
             float[] vector = new float[DIMENSION];
             vector[0] = id;
-            pending.add(client.upsertAsync(collection, new PointBatch(DIMENSION).add(id, vector)));
+            pending.add(client.bulk().upsertAsync(collection, new PointBatch(DIMENSION).add(id, vector)));
             if (pending.size() == IN_FLIGHT || id == to - 1) {
                 pending.forEach(CompletableFuture::join);
                 pending.clear();

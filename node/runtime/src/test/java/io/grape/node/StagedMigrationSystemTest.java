@@ -2,11 +2,14 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.model.Payloads;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
@@ -45,7 +48,7 @@ class StagedMigrationSystemTest {
                 int destination = 3 - table.groupOf(0);
                 long[] ids = firstShardIds(table, points, 0, POINTS);
                 for (long id : ids) {
-                    client.upsert(points, new PointBatch(1).add(id, new float[] {id}, PAYLOAD));
+                    client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}, PAYLOAD));
                 }
                 nodes.stop(3);
                 client.shards().move(0, destination);
@@ -59,8 +62,8 @@ class StagedMigrationSystemTest {
                                     > 64);
                 }
                 // The deletions of absent points make the source spill the first one.
-                client.delete(points, ids[0]);
-                client.delete(points, firstShardIds(table, points, 1 << 20, 5_000));
+                client.on(points).delete(ids[0]);
+                client.on(points).delete(firstShardIds(table, points, 1 << 20, 5_000));
                 nodes.start(3);
                 Wait.until(
                         "a snapshot",
@@ -70,23 +73,24 @@ class StagedMigrationSystemTest {
                         "spilled changes",
                         () -> !stagingStores(nodes, 3, table.groupOf(0)).isEmpty());
 
-                client.delete(points, ids[3]);
+                client.on(points).delete(ids[3]);
                 List.of(1, 2, 3).forEach(nodes::stop);
                 nodes.setOperation(OperationSettings.embedded());
                 nodes.startAll();
                 Wait.until("the cutover", () -> client.shards().table().groupOf(0) == destination);
-                long index = client.delete(points, ids[1]).position().index();
+                long index = client.on(points).delete(ids[1]).position().index();
                 for (int nodeId : List.of(1, 2, 3)) {
                     NodeClient node = client.node(nodeId);
                     Wait.until(
                             "the last write",
                             () -> node.statusAsync(destination).join().appliedIndex() >= index);
                     assertThat(node.statusAsync(destination).join().points()).isEqualTo(POINTS - 3);
-                    assertThat(node.get(points, new long[] {ids[2]}, true)
-                                    .points()
+                    assertThat(client.on(points)
+                                    .onNode(nodeId)
+                                    .retrieve(RetrieveRequest.of(ids[2]).withVectors(VectorSelector.ALL))
                                     .getFirst()
                                     .payload())
-                            .isEqualTo(PAYLOAD);
+                            .isEqualTo(Payloads.parse(PAYLOAD));
                     awaitNoStagingStores(nodes, nodeId);
                 }
             }

@@ -3,12 +3,11 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.Position;
-import io.grape.client.SearchHit;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Position;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
@@ -50,14 +49,15 @@ class ThreadingSystemTest {
     private void writeAndVerify(GrapeClient client) {
         CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
         IntStream.range(written, written + POINTS_PER_ROUND)
-                .mapToObj(id ->
-                        client.upsertAsync(points, new PointBatch(1).add(id, new float[] {id}, TestPayloads.of(id))))
+                .mapToObj(id -> client.bulk()
+                        .upsertAsync(points, new PointBatch(1).add(id, new float[] {id}, TestPayloads.of(id))))
                 .toList()
                 .forEach(CompletableFuture::join);
         written += POINTS_PER_ROUND;
-        assertThat(client.search(points, new float[] {-1}, written, Consistency.LINEARIZABLE)
+        assertThat(client.on(points)
+                        .query(QueryRequest.nearest(-1).limit(written))
                         .hits())
-                .extracting(SearchHit::id)
+                .extracting(hit -> hit.id().number())
                 .isEqualTo(LongStream.range(0, written).boxed().toList());
     }
 
@@ -127,8 +127,8 @@ class ThreadingSystemTest {
                 Wait.until("a round without allocation", () -> {
                     long before = allocatedBytes(threadIds);
                     for (int id = 0; id < 4; id++) {
-                        client.upsert(points, new PointBatch(1).add(id, new float[] {id}));
-                        client.search(points, new float[] {id}, 1, Consistency.LINEARIZABLE);
+                        client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}));
+                        client.on(points).query(QueryRequest.nearest(id).limit(1));
                     }
                     return allocatedBytes(threadIds) == before;
                 });
@@ -163,7 +163,8 @@ class ThreadingSystemTest {
                 client.shards().move(0, destination);
                 writeAndVerify(client);
                 Wait.until("the migration", () -> {
-                    client.search(client.collection("points"), new float[] {0}, 1, Consistency.LINEARIZABLE);
+                    client.on(client.collection("points"))
+                            .query(QueryRequest.nearest(0).limit(1));
                     return client.shards().table().groupOf(0) == destination;
                 });
 

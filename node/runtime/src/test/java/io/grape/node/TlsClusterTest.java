@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.model.schema.Metric;
@@ -72,7 +72,7 @@ class TlsClusterTest {
                         .mapToObj(id -> {
                             float[] vector = new float[1024];
                             Arrays.fill(vector, id);
-                            return client.upsertAsync(points, new PointBatch(1024).add(id, vector));
+                            return client.bulk().upsertAsync(points, new PointBatch(1024).add(id, vector));
                         })
                         .toList()
                         .forEach(CompletableFuture::join);
@@ -108,14 +108,15 @@ class TlsClusterTest {
             try (GrapeNode third = launch(2, tls)) {
                 assertThat(third.config().nodeId()).isEqualTo(2);
                 CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
-                assertThat(client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
+                assertThat(client.bulk()
+                                .upsert(points, new PointBatch(1).add(1, new float[] {1}))
                                 .changed())
                         .isOne();
             }
             try (GrapeNode impostor = launch(2, new TlsFiles(tls.ca(), other.certificate(), other.key()))) {
                 CollectionInfo points = client.collection("points");
                 for (int id = 2; id < 20; id++) {
-                    client.upsert(points, new PointBatch(1).add(id, new float[] {id}));
+                    client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}));
                 }
                 assertThat(client.collection("points").points()).isEqualTo(19);
                 assertThat(first.leaderNodeId())
@@ -133,7 +134,7 @@ class TlsClusterTest {
                 // Writes now need the restarted node.
                 CloseHelper.close(first);
                 for (int id = 20; id < 30; id++) {
-                    local.upsert(local.collection("points"), new PointBatch(1).add(id, new float[] {id}));
+                    local.bulk().upsert(local.collection("points"), new PointBatch(1).add(id, new float[] {id}));
                 }
                 assertThat(client.collection("points").points()).isEqualTo(29);
                 assertThatThrownBy(() -> GrapeClient.connect(

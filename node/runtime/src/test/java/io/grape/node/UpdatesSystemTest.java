@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.UpdateResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.MessageLimits;
-import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
@@ -72,7 +72,7 @@ class UpdatesSystemTest {
         CollectionClient large = client.on(client.createCollection("large", 3_072, Metric.DOT));
         large.upsert(Point.of(7).payload(Map.of("text", "x".repeat(1 << 20))));
 
-        UpdateResult result = large.upsert(LongStream.range(0, 100)
+        WriteResult result = large.upsert(LongStream.range(0, 100)
                 .mapToObj(id -> Point.of(id, new float[3_072]))
                 .toList());
 
@@ -89,7 +89,7 @@ class UpdatesSystemTest {
                 .hasMessageContaining("point 2 has 2 dimensions");
         assertThatThrownBy(() -> points.update(Update.upsert(Point.of(1)), Update.clearPayload(ids(2))))
                 .hasMessageContaining("point 2 does not exist");
-        assertThatThrownBy(() -> client.upsert(info, new PointBatch(1).add(3, new float[1], new byte[] {'x'})))
+        assertThatThrownBy(() -> client.bulk().upsert(info, new PointBatch(1).add(3, new float[1], new byte[] {'x'})))
                 .hasMessageContaining("point 3: payload is not a JSON object");
         assertThat(client.collection("invalid").points()).isZero();
     }
@@ -119,9 +119,8 @@ class UpdatesSystemTest {
         }
 
         restart.join();
-        assertThat(client.get(info, new long[] {0, 19}, true, Consistency.LINEARIZABLE)
-                        .points())
-                .extracting(point -> Payloads.parse(point.payload()).get("n").intValue())
+        assertThat(client.on(info).retrieve(RetrieveRequest.of(0, 19).withVectors(VectorSelector.ALL)))
+                .extracting(point -> point.payload().get("n").intValue())
                 .containsOnly(sent);
     }
 }

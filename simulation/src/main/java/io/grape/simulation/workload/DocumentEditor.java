@@ -2,9 +2,8 @@ package io.grape.simulation.workload;
 
 import static io.grape.model.filter.Filter.field;
 
-import io.grape.client.CollectionClient;
-import io.grape.client.UpdateException;
-import io.grape.client.UpdateResult;
+import io.grape.client.collection.UpdateException;
+import io.grape.client.collection.WriteResult;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
@@ -15,23 +14,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** Sends random updates of {@link Documents} through the production client, and records their outcomes. */
 final class DocumentEditor {
     /** An update in flight. Call {@code record} once {@code result} is done. */
-    record Pending(CompletableFuture<UpdateResult> result, Runnable record) {}
+    record Pending(CompletableFuture<WriteResult> result, Runnable record) {}
 
     /** An operation and its effect on the model. */
     private record Change(Update operation, UnaryOperator<Document> effect) {}
 
-    private final CollectionClient collection;
+    private final Function<List<Update>, CompletableFuture<WriteResult>> updates;
     private final Documents documents;
     private final SplittableRandom random;
 
-    DocumentEditor(CollectionClient collection, Documents documents, SplittableRandom random) {
-        this.collection = collection;
+    DocumentEditor(
+            Function<List<Update>, CompletableFuture<WriteResult>> updates,
+            Documents documents,
+            SplittableRandom random) {
+        this.updates = updates;
         this.documents = documents;
         this.random = random;
     }
@@ -63,14 +66,14 @@ final class DocumentEditor {
 
     private Pending insert(DocumentHistory target) {
         target.beginInsert();
-        var result = collection.updateAsync(
+        var result = updates.apply(
                 List.of(Update.upsert(Document.initial(target.id()).toPoint()).mode(Update.Mode.INSERT_ONLY)));
         return new Pending(result, () -> isApplied(result, target).ifPresent(target::onInsertSettled));
     }
 
     private Pending delete(DocumentHistory target) {
         target.beginDelete();
-        var result = collection.updateAsync(
+        var result = updates.apply(
                 List.of(Update.delete(Selector.where(field(Document.ID).eq(target.id())))));
         return new Pending(result, () -> {
             if (isApplied(result, target).orElse(false)) {
@@ -87,7 +90,7 @@ final class DocumentEditor {
         List<DocumentHistory.Edit> edits = targets.stream()
                 .map(target -> target.beginEdit(number, _ -> true, change.effect()))
                 .toList();
-        var result = collection.updateAsync(List.of(
+        var result = updates.apply(List.of(
                 Update.increment(selector, Document.SUM, number),
                 Update.append(selector, Document.LOG, number),
                 change.operation()));
@@ -132,9 +135,9 @@ final class DocumentEditor {
             default -> List.of(Update.overwritePayload(Selector.where(isUnchanged), next.payload()));
         };
         DocumentHistory.Edit edit = target.beginEdit(number, old -> old.log().equals(read.log()), old -> old);
-        var result = collection.updateAsync(operations);
+        var result = updates.apply(operations);
         return new Pending(result, () -> {
-            UpdateResult total =
+            WriteResult total =
                     result.isCompletedExceptionally() ? failure(result).applied() : result.resultNow();
             record(edit, isApplied(result, target).map(isApplied -> isApplied && total.changed() > 0));
         });
@@ -149,7 +152,7 @@ final class DocumentEditor {
     }
 
     /** Returns whether the part with a document's shard was applied, or empty if that is unknown. */
-    private Optional<Boolean> isApplied(CompletableFuture<UpdateResult> result, DocumentHistory target) {
+    private Optional<Boolean> isApplied(CompletableFuture<WriteResult> result, DocumentHistory target) {
         if (!result.isCompletedExceptionally()) {
             return Optional.of(true);
         }
@@ -163,7 +166,7 @@ final class DocumentEditor {
                 : Optional.of(status == UpdateException.Status.APPLIED);
     }
 
-    private static UpdateException failure(CompletableFuture<UpdateResult> result) {
+    private static UpdateException failure(CompletableFuture<WriteResult> result) {
         return (UpdateException) result.exceptionNow();
     }
 }

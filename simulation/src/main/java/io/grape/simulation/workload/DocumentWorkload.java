@@ -1,8 +1,10 @@
 package io.grape.simulation.workload;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.GrapeClient;
-import io.grape.client.gather.QueryGather;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.call.CatalogClient;
+import io.grape.client.internal.call.CollectionBinding;
+import io.grape.client.internal.gather.QueryGather;
+import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
@@ -17,7 +19,6 @@ import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorSpec;
 import io.grape.shards.ShardTable;
 import io.grape.store.group.HostedGroups;
-import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -57,15 +58,16 @@ final class DocumentWorkload {
     private boolean hasFinalRead;
     private long nextRequestNs;
 
-    DocumentWorkload(ClientCore core, long clientId, long timeoutNs, Documents documents, SplittableRandom random) {
+    DocumentWorkload(ClientCore core, long timeoutNs, Documents documents, SplittableRandom random) {
         this.core = core;
         this.documents = documents;
         this.random = random;
         this.timeoutNs = timeoutNs;
         var info = new CollectionInfo(
                 new CollectionDefinition(Documents.COLLECTION_ID, NAME, List.of(), SCHEMA, 0), 0, 0, 0);
-        editor = new DocumentEditor(
-                GrapeClient.over(core, clientId, Duration.ofNanos(timeoutNs)).on(info), documents, random);
+        var router = new RequestRouter(core, true, timeoutNs);
+        var binding = new CollectionBinding(new CatalogClient(router), null, info);
+        editor = new DocumentEditor(operations -> binding.update(router, List.copyOf(operations)), documents, random);
     }
 
     boolean isBusy() {

@@ -1,6 +1,6 @@
 package io.grape.simulation.workload;
 
-import io.grape.client.gather.SearchGather;
+import io.grape.client.internal.gather.SearchGather;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
@@ -126,7 +126,7 @@ public final class SimClient {
                 new LocalClock(globalClock, random.nextLong(1L << 50)),
                 new YieldingIdleStrategy(),
                 random.nextLong());
-        this.documentWorkload = new DocumentWorkload(core, clientId, TIMEOUT_NS, documents, random.split());
+        this.documentWorkload = new DocumentWorkload(core, TIMEOUT_NS, documents, random.split());
     }
 
     /** Returns the shards that contain the workload's points. */

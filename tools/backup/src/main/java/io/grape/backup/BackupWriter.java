@@ -1,10 +1,10 @@
 package io.grape.backup;
 
-import io.grape.client.ClusterStatus;
-import io.grape.client.CollectionInfo;
-import io.grape.client.EncodedRow;
 import io.grape.client.GrapeClient;
 import io.grape.client.RowTransfer;
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.bulk.EncodedRow;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -136,7 +136,7 @@ public final class BackupWriter {
             for (CollectionInfo collection : collections) {
                 try {
                     copied.computeIfAbsent(
-                            collection.id(), _ -> copy(client.rows(collection), rangesOf(parent, collection)));
+                            collection.id(), _ -> copy(client.bulk().rows(collection), rangesOf(parent, collection)));
                 } catch (GrapeException failure) {
                     if (failure.code() != ErrorCode.UNKNOWN_COLLECTION
                             || listCollections().stream().anyMatch(other -> other.id() == collection.id())) {

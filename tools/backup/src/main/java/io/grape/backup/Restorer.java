@@ -1,7 +1,7 @@
 package io.grape.backup;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.filter.Filter;
@@ -108,7 +108,8 @@ public final class Restorer {
         try (TaskWindow<Manifest.Range> tasks = new TaskWindow<>(CONCURRENT_CHUNKS)) {
             for (Manifest.Range range : entry.ranges()) {
                 tasks.submit(() -> {
-                    client.rows(target)
+                    client.bulk()
+                            .rows(target)
                             .write(Rows.renumberColumns(
                                     repository.read(range), entry.definition().schema(), target.schema()));
                     return range;

@@ -1,6 +1,6 @@
 package io.grape.backup;
 
-import io.grape.client.EncodedRow;
+import io.grape.client.bulk.EncodedRow;
 import io.grape.model.PointId;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.VectorColumn;

@@ -1,9 +1,9 @@
 package io.grape.ingest;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.SequencedWrites;
-import io.grape.client.WriteResult;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
@@ -95,7 +95,7 @@ final class FileIngest {
         this.progress = progress;
         this.initialCheckpoint = initialCheckpoint;
         this.lanes = lanes;
-        this.writes = client.sequenced();
+        this.writes = client.bulk().sequenced();
         this.tracker = new BatchTracker(initialCheckpoint);
         this.maxInFlight = maxInFlight(settings, lanes);
         this.permits = new Semaphore(maxInFlight);
@@ -276,7 +276,7 @@ final class FileIngest {
     private void onWriteComplete(
             long batchNumber, int lane, int points, @Nullable WriteResult result, @Nullable Throwable error) {
         if (result != null) {
-            tracker.onCommitted(batchNumber, lane, points, result.replaced(), result.duplicate());
+            tracker.onCommitted(batchNumber, lane, points, (int) result.replaced(), result.duplicate());
         } else {
             GrapeException cause = error instanceof GrapeException rejection
                     ? rejection

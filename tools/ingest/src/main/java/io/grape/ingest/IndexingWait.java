@@ -1,6 +1,6 @@
 package io.grape.ingest;
 
-import io.grape.client.CollectionInfo;
+import io.grape.client.collection.CollectionInfo;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.grape.ingest;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.Inputs;

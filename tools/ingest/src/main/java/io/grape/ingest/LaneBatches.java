@@ -1,9 +1,9 @@
 package io.grape.ingest;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.PointBatch;
 import io.grape.client.SequencedWrites;
-import io.grape.client.WriteResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.MessageLimits;
 import io.grape.ingest.format.InputRow;
 import io.grape.model.json.UpdateBatches;

@@ -1,11 +1,11 @@
 package io.grape.ingest;
 
 import io.grape.client.CallbackClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.HitCursor;
-import io.grape.client.SearchCallback;
+import io.grape.client.callback.HitCursor;
+import io.grape.client.callback.SearchCallback;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.sbe.ErrorCode;
 import java.time.Duration;
 import java.util.OptionalLong;

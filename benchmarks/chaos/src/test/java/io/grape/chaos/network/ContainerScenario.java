@@ -3,8 +3,8 @@ package io.grape.chaos.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.session.AeronNetwork;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.SessionConfig;

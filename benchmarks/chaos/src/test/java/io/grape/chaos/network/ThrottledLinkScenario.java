@@ -3,8 +3,8 @@ package io.grape.chaos.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.ClusterMonitor;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;
 import io.grape.testbed.DiskMode;

@@ -4,12 +4,10 @@ import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.cli.demo.cluster.ShutdownHook;
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.NodeStatus;
-import io.grape.client.SearchHit;
-import io.grape.client.SearchOptions;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
@@ -169,13 +167,14 @@ public final class Demo {
         int approximateMatches = 0;
         for (int i = 0; i < CHECKED_SEARCHES; i++) {
             int id = random.nextInt(words.count());
-            List<SearchHit> nearest = client.search(
-                            collection, words.vector(id), K, Consistency.LINEARIZABLE, SearchOptions.EXACT)
+            List<Hit> nearest = client.on(collection)
+                    .query(QueryRequest.nearest(words.vector(id)).limit(K).exact(true))
                     .hits();
             check.compare(id, K, nearest);
             approximateMatches += NeighbourCheck.overlap(
                     nearest,
-                    client.search(collection, words.vector(id), K, Consistency.LINEARIZABLE)
+                    client.on(collection)
+                            .query(QueryRequest.nearest(words.vector(id)).limit(K))
                             .hits());
         }
         if (check.differences().isEmpty()) {
@@ -208,22 +207,27 @@ public final class Demo {
     }
 
     private void printNeighbours(GrapeClient client, CollectionInfo collection, WordVectors words, int id) {
-        List<SearchHit> hits = client.search(
-                        collection, words.vector(id), 6, Consistency.LINEARIZABLE, SearchOptions.EXACT)
+        List<Hit> hits = client.on(collection)
+                .query(QueryRequest.nearest(words.vector(id)).limit(6).exact(true))
                 .hits();
         out.line(
                 "%-8s %s",
                 words.word(id),
                 hits.stream()
-                        .filter(hit -> hit.id() != id)
-                        .map(hit -> String.format(Locale.ROOT, "%s %.3f", words.word((int) hit.id()), hit.score()))
+                        .filter(hit -> hit.id().number() != id)
+                        .map(hit -> String.format(
+                                Locale.ROOT,
+                                "%s %.3f",
+                                words.word((int) hit.id().number()),
+                                hit.score()))
                         .collect(Collectors.joining(", ")));
     }
 
     private void verifyWrites(
             LocalCluster cluster, GrapeClient client, WordVectors words, CollectionInfo collection, BitSet ids) {
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
-            WriteVerifier.Result result = new WriteVerifier(words).check(client.node(nodeId), collection, ids);
+            WriteVerifier.Result result =
+                    new WriteVerifier(words).check(client.on(collection).onNode(nodeId), ids);
             if (result.isComplete()) {
                 out.line(
                         "node %d, '%s': all %,d points present with matching vectors and payloads",

@@ -2,8 +2,8 @@ package io.grape.cli.demo;
 
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.CollectionInfo;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.collection.CollectionInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;

@@ -1,7 +1,8 @@
 package io.grape.cli.demo;
 
 import io.grape.cli.demo.ExactNeighbours.Neighbour;
-import io.grape.client.SearchHit;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +32,7 @@ public final class NeighbourCheck {
     }
 
     /** Compares the hits of a top-{@code k} search for a word with the ground truth. */
-    public void compare(int id, int k, List<SearchHit> hits) {
+    public void compare(int id, int k, List<Hit> hits) {
         queries++;
         List<Neighbour> expected = exact.nearest(id, k);
         if (hits.size() != expected.size()) {
@@ -41,16 +42,17 @@ public final class NeighbourCheck {
         for (int rank = 0; rank < expected.size(); rank++) {
             compareRank(id, rank, expected.get(rank), hits.get(rank));
         }
-        if (hits.stream().mapToLong(SearchHit::id).distinct().count() != hits.size()) {
+        if (hits.stream().map(Hit::id).distinct().count() != hits.size()) {
             differences.add(words.word(id) + ": duplicate neighbour");
         }
     }
 
-    private void compareRank(int id, int rank, Neighbour expected, SearchHit hit) {
-        boolean isValidId = hit.idHigh() == 0 && hit.id() >= 0 && hit.id() < words.count();
-        double cosine = isValidId ? exact.cosine(id, (int) hit.id()) : Double.NaN;
+    private void compareRank(int id, int rank, Neighbour expected, Hit hit) {
+        boolean isValidId =
+                !hit.id().isUuid() && hit.id().low() >= 0 && hit.id().low() < words.count();
+        double cosine = isValidId ? exact.cosine(id, (int) hit.id().low()) : Double.NaN;
         boolean scoreAgrees = Math.abs(cosine - hit.score()) <= TOLERANCE;
-        if (scoreAgrees && hit.id() == expected.id()) {
+        if (scoreAgrees && hit.id().low() == expected.id()) {
             return;
         }
         if (scoreAgrees && Math.abs(cosine - expected.cosine()) <= TOLERANCE) {
@@ -59,7 +61,7 @@ public final class NeighbourCheck {
         }
         differences.add(String.format(
                 Locale.ROOT,
-                "%s, rank %d: got id %d with score %.7f, expected id %d (%s) with score %.7f",
+                "%s, rank %d: got id %s with score %.7f, expected id %d (%s) with score %.7f",
                 words.word(id),
                 rank + 1,
                 hit.id(),
@@ -70,8 +72,8 @@ public final class NeighbourCheck {
     }
 
     /** Returns the number of ids that appear in both result lists. */
-    public static int overlap(List<SearchHit> first, List<SearchHit> second) {
-        Set<Long> ids = first.stream().map(SearchHit::id).collect(Collectors.toSet());
+    public static int overlap(List<Hit> first, List<Hit> second) {
+        Set<PointId> ids = first.stream().map(Hit::id).collect(Collectors.toSet());
         return (int) second.stream().filter(hit -> ids.contains(hit.id())).count();
     }
 

@@ -1,8 +1,9 @@
 package io.grape.cli.demo;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.model.query.QueryRequest;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
@@ -30,7 +31,9 @@ final class SearchTimer {
         for (int i = -WARMUP_SEARCHES; i < searches; i++) {
             float[] query = words.vector(random.nextInt(words.count()));
             long startNs = System.nanoTime();
-            client.search(collection, query, k, consistency);
+            client.on(collection)
+                    .withConsistency(consistency)
+                    .query(QueryRequest.nearest(query).limit(k));
             long elapsedNs = System.nanoTime() - startNs;
             if (i >= 0) {
                 histogram.recordValue(Math.min(elapsedNs, histogram.getHighestTrackableValue()));

@@ -1,9 +1,9 @@
 package io.grape.cli.demo;
 
 import io.grape.client.BatchIngestor;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.WriteResult;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,8 +1,8 @@
 package io.grape.cli.demo;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.time.Duration;
@@ -135,7 +135,7 @@ public final class WriteStream implements AutoCloseable {
     private void write(PointBatch batch, int id) {
         int word = id % words.count();
         batch.clear().add(id, words.vector(word), words.payload(word));
-        var _ = client.upsertAsync(collection, batch).whenComplete((result, failure) -> {
+        var _ = client.bulk().upsertAsync(collection, batch).whenComplete((result, failure) -> {
             if (failure == null) {
                 tracker.acknowledge(id, System.nanoTime());
             } else {

@@ -1,15 +1,19 @@
 package io.grape.cli.demo;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.NodeClient;
-import io.grape.client.StoredPoint;
+import io.grape.client.CollectionClient;
+import io.grape.model.Payloads;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
@@ -50,30 +54,31 @@ public final class WriteVerifier {
     }
 
     /** Reads every id of {@code acknowledged} from {@code node}. */
-    public Result check(NodeClient node, CollectionInfo collection, BitSet acknowledged) {
+    public Result check(CollectionClient node, BitSet acknowledged) {
         List<Long> missing = new ArrayList<>();
         List<Long> mismatched = new ArrayList<>();
         long[] ids = acknowledged.stream().asLongStream().toArray();
         for (int from = 0; from < ids.length; from += BATCH_SIZE) {
             long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + BATCH_SIZE));
-            List<StoredPoint> points = node.get(collection, batch, true).points();
-            for (int i = 0; i < batch.length; i++) {
-                StoredPoint point = points.get(i);
-                if (!point.isPresent()) {
-                    missing.add(batch[i]);
-                } else if (!matchesExpected(batch[i], point)) {
-                    mismatched.add(batch[i]);
+            Map<Long, Hit> points = new HashMap<>();
+            node.retrieve(RetrieveRequest.of(batch).withVectors(VectorSelector.ALL))
+                    .forEach(point -> points.put(point.id().number(), point));
+            for (long id : batch) {
+                Hit point = points.get(id);
+                if (point == null) {
+                    missing.add(id);
+                } else if (!matchesExpected(id, point)) {
+                    mismatched.add(id);
                 }
             }
         }
         return new Result(ids.length, missing, mismatched);
     }
 
-    private boolean matchesExpected(long id, StoredPoint point) {
+    private boolean matchesExpected(long id, Hit point) {
         int word = (int) (id % words.count());
-        return point.id() == id
-                && Arrays.equals(point.vector(), normalized(words.vector(word)))
-                && Arrays.equals(point.payload(), payloads.apply(word));
+        return Arrays.equals(point.vector(), normalized(words.vector(word)))
+                && Payloads.parse(payloads.apply(word)).equals(point.payload());
     }
 
     /** Returns a vector as a cosine collection stores it. */

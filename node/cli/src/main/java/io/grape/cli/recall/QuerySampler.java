@@ -1,7 +1,7 @@
 package io.grape.cli.recall;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.QueryResult;
+import io.grape.client.collection.QueryResult;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.PayloadSelector;

@@ -1,8 +1,8 @@
 package io.grape.cli.recall;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.QueryResult;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;

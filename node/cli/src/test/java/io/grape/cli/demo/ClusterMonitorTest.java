@@ -2,7 +2,7 @@ package io.grape.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.NodeStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,13 @@ package io.grape.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.ExactNeighbours.Neighbour;
-import io.grape.client.SearchHit;
+import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -59,37 +62,41 @@ class ExactNeighboursTest {
 
     @Test
     void checkReportsMisorderedMisscoredMissingAndDuplicateHits() {
-        List<SearchHit> swapped = hits(exact.nearest(king, K));
+        List<Hit> swapped = hits(exact.nearest(king, K));
         swapped.add(1, swapped.remove(2));
         assertDifference(swapped, "rank 2");
 
-        List<SearchHit> wrongScore = hits(exact.nearest(king, K));
-        wrongScore.set(3, new SearchHit(0, wrongScore.get(3).id(), 0.1f, 1));
+        List<Hit> wrongScore = hits(exact.nearest(king, K));
+        wrongScore.set(3, hit(wrongScore.get(3).id().number(), 0.1f));
         assertDifference(wrongScore, "rank 4");
 
         assertDifference(hits(exact.nearest(king, K)).subList(0, K - 1), "expected 10 neighbours, got 9");
 
-        List<SearchHit> duplicated = hits(exact.nearest(king, K));
+        List<Hit> duplicated = hits(exact.nearest(king, K));
         duplicated.set(2, duplicated.get(1));
         assertDifference(duplicated, "duplicate neighbour");
 
-        List<SearchHit> unknown = hits(exact.nearest(king, K));
-        unknown.set(5, new SearchHit(0, 5000, 0.5f, 1));
+        List<Hit> unknown = hits(exact.nearest(king, K));
+        unknown.set(5, hit(5000, 0.5f));
         assertDifference(unknown, "id 5000");
     }
 
-    private static void assertDifference(List<SearchHit> hits, String text) {
+    private static void assertDifference(List<Hit> hits, String text) {
         NeighbourCheck check = new NeighbourCheck(words);
         check.compare(king, K, hits);
         assertThat(check.differences())
                 .anySatisfy(difference -> assertThat(difference).contains(text).startsWith("king"));
     }
 
-    private static List<SearchHit> hits(List<Neighbour> neighbours) {
-        List<SearchHit> hits = new ArrayList<>();
+    private static List<Hit> hits(List<Neighbour> neighbours) {
+        List<Hit> hits = new ArrayList<>();
         for (Neighbour neighbour : neighbours) {
-            hits.add(new SearchHit(0, neighbour.id(), (float) neighbour.cosine(), 1));
+            hits.add(hit(neighbour.id(), (float) neighbour.cosine()));
         }
         return hits;
+    }
+
+    private static Hit hit(long id, float score) {
+        return new Hit(PointId.of(id), 1, score, Payloads.empty(), Map.of(), null);
     }
 }

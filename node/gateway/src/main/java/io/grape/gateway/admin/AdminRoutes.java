@@ -1,7 +1,7 @@
 package io.grape.gateway.admin;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.QueryResult;
+import io.grape.client.collection.QueryResult;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.core.Operations;

@@ -1,10 +1,10 @@
 package io.grape.gateway.admin;
 
 import io.grape.client.ClusterAdmin;
-import io.grape.client.ClusterStatus;
 import io.grape.client.GrapeClient;
-import io.grape.client.Rebalance;
 import io.grape.client.ShardAdmin;
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.Rebalance;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.ApiException;

@@ -1,7 +1,7 @@
 package io.grape.gateway.admin;
 
-import io.grape.client.ClusterStatus;
-import io.grape.client.NodeStatus;
+import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.NodeStatus;
 import io.grape.shards.health.ClusterHealth;
 import java.util.List;
 

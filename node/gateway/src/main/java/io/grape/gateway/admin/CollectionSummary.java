@@ -1,6 +1,6 @@
 package io.grape.gateway.admin;
 
-import io.grape.client.CollectionInfo;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;

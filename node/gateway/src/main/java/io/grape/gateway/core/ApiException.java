@@ -1,6 +1,6 @@
 package io.grape.gateway.core;
 
-import io.grape.client.UpdateException;
+import io.grape.client.collection.UpdateException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package io.grape.gateway.core;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.CollectionSchema;

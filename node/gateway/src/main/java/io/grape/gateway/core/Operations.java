@@ -2,8 +2,8 @@ package io.grape.gateway.core;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
-import io.grape.client.Position;
-import io.grape.client.UpdateResult;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.PayloadSelector;
@@ -75,17 +75,17 @@ public final class Operations {
     }
 
     /** Returns the operation id of a write: its highest log index in any group. */
-    public static long operationId(UpdateResult result) {
+    public static long operationId(WriteResult result) {
         return result.positions().stream().mapToLong(Position::index).max().orElse(0);
     }
 
     /** Commits one operation. */
-    public static UpdateResult update(CollectionClient collection, Update operation) {
+    public static WriteResult update(CollectionClient collection, Update operation) {
         return commit(collection, List.of(operation));
     }
 
     /** Checks a batch and commits it as one update, with the guarantees of {@link CollectionClient#update(List)}. */
-    public UpdateResult updateBatch(CollectionClient collection, List<Update> operations) {
+    public WriteResult updateBatch(CollectionClient collection, List<Update> operations) {
         if (operations.size() > 1 && client.shards().table().soleOwner() == ShardTable.MULTIPLE_OWNERS) {
             // With an outdated schema, the client could send an operation that one group rejects while others proceed.
             collection.describe();
@@ -93,8 +93,8 @@ public final class Operations {
         return commit(collection, operations);
     }
 
-    private static UpdateResult commit(CollectionClient collection, List<Update> operations) {
-        UpdateResult result = collection.update(operations);
+    private static WriteResult commit(CollectionClient collection, List<Update> operations) {
+        WriteResult result = collection.update(operations);
         if (result.positions().isEmpty()) {
             // An update without points reaches no node, but must still fail if the collection was dropped.
             collection.describe();

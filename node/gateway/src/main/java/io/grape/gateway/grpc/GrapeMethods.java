@@ -4,7 +4,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
-import io.grape.client.UpdateResult;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.Role;
 import io.grape.gateway.admin.AdminJson;
 import io.grape.gateway.admin.AdminService;
@@ -64,7 +64,7 @@ final class GrapeMethods {
 
     private static Rpc update(String method, Function<RpcCall, Update> decoder) {
         return rpc("Updates", method, Role.WRITE, call -> {
-            UpdateResult result = Operations.update(call.collection(), decoder.apply(call));
+            WriteResult result = Operations.update(call.collection(), decoder.apply(call));
             call.reply("operation_id", Operations.operationId(result));
             call.reply("changed", result.changed());
         });

@@ -2,7 +2,7 @@ package io.grape.gateway.grpc;
 
 import com.google.protobuf.Message;
 import io.grape.client.CollectionClient;
-import io.grape.client.ScrollPage;
+import io.grape.client.collection.ScrollPage;
 import io.grape.codecs.Role;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.QueryCodec;

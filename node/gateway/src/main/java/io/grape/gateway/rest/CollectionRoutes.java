@@ -3,7 +3,7 @@ package io.grape.gateway.rest;
 import static io.grape.gateway.rest.RestCall.COLLECTION;
 import static io.grape.gateway.rest.RestCall.route;
 
-import io.grape.client.CollectionInfo;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.TuningOptions;

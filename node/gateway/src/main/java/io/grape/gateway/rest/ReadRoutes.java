@@ -1,8 +1,8 @@
 package io.grape.gateway.rest;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.QueryResult;
-import io.grape.client.ScrollPage;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.ScrollPage;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Operations;

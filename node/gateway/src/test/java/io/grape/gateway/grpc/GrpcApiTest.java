@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.grape.client.Rebalance;
+import io.grape.client.admin.Rebalance;
 import io.grape.gateway.TestCluster;
 import io.grape.gateway.admin.ClusterState;
 import io.grape.gateway.admin.ShardMap;

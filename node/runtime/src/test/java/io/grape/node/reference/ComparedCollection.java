@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
-import io.grape.client.QueryResult;
-import io.grape.client.ScrollPage;
-import io.grape.client.UpdateException;
-import io.grape.client.UpdateResult;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.ScrollPage;
+import io.grape.client.collection.UpdateException;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
@@ -132,9 +132,9 @@ public final class ComparedCollection {
 
     private void update(List<Update> operations, Runnable meanwhile) {
         List<Outcome> outcomes = predict(operations);
-        CompletableFuture<UpdateResult> reply = real.updateAsync(operations);
+        CompletableFuture<WriteResult> reply = real.updateAsync(operations);
         meanwhile.run();
-        UpdateResult result;
+        WriteResult result;
         try {
             result = reply.join();
             operations.forEach(operation -> exercised.add(operation.getClass().getSimpleName()));
@@ -216,8 +216,10 @@ public final class ComparedCollection {
         Point point = Point.of(id).vector("", vector).payload(requests.object(1, 0.8));
         byte[] payload = Payloads.toBytes(point.payload());
         PointBatch batch = new PointBatch(DIMENSION);
-        client.upsert(
-                info, id.isUuid() ? batch.add(id.uuid(), vector, payload) : batch.add(id.number(), vector, payload));
+        client.bulk()
+                .upsert(
+                        info,
+                        id.isUuid() ? batch.add(id.uuid(), vector, payload) : batch.add(id.number(), vector, payload));
         List<Update> equivalent = List.of(Update.upsert(point));
         commit(predict(equivalent), equivalent);
     }
@@ -233,7 +235,8 @@ public final class ComparedCollection {
         assertThatThrownBy(() -> real.update(Update.delete(Selector.where(Filter.all())), Update.upsert(bad.get())))
                 .isInstanceOf(ModelException.class);
         byte[] payload = requests.pick(List.of("[]", "{", "{\"a\":1,\"a\":2}")).getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> client.upsert(info, new PointBatch(DIMENSION).add(1, new float[DIMENSION], payload)))
+        assertThatThrownBy(() ->
+                        client.bulk().upsert(info, new PointBatch(DIMENSION).add(1, new float[DIMENSION], payload)))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("payload");
         compareRetrieve(real, RandomRequests.IDS);

@@ -1,5 +1,6 @@
 package io.grape.server.ingress;
 
+import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
@@ -180,6 +181,7 @@ public final class LogChangeReader implements ChangeReader {
                         continue;
                     }
                     page.frames.setMemory(page.bytes + IDENTITY_OFFSET, IDENTITY_LENGTH, (byte) 0);
+                    presentAsPlain();
                     putVersions(index);
                 }
                 page.add(index, length, effects.migratedShards(index));
@@ -194,6 +196,17 @@ public final class LogChangeReader implements ChangeReader {
                 ? group.state().catalog().byId(page.write.collectionId())
                 : null;
         return collection != null && caller.mayAccess(collection.name());
+    }
+
+    /** Gives a named write that was just copied its plain template, which consumers of release 0.2.0 can decode. */
+    private void presentAsPlain() {
+        Operation operation =
+                Operation.of(page.frameHeader.wrap(page.frames, page.bytes).templateId());
+        if (operation != null) {
+            page.header
+                    .wrap(page.frames, page.bytes)
+                    .templateId(operation.plain().templateId());
+        }
     }
 
     /** If the frame just copied is an upsert, replaces each expected version with the version that was assigned. */

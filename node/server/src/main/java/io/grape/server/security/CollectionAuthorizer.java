@@ -6,10 +6,8 @@ import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
-import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.AliasAction;
@@ -67,13 +65,8 @@ public final class CollectionAuthorizer {
     }
 
     private static ErrorCode deny(Principal principal, RequestView request) {
-        long nameHash = switch (request.operation()) {
-            case QUERY -> request.decode(new QueryDecoder()).nameHash();
-            case UPDATE -> request.decode(new UpdateDecoder()).nameHash();
-            default -> 0;
-        };
         // The client may have cached an id that has since lost the name. Its next lookup succeeds or is denied.
-        if (nameHash != 0) {
+        if (request.nameHash() != RequestView.ANY_NAME) {
             return ErrorCode.STALE_CATALOG;
         }
         String target = request.has(RequestField.COLLECTION_ID) ? " of collection id " + request.collectionId() : "";

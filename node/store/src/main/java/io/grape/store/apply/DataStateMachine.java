@@ -28,10 +28,18 @@ public final class DataStateMachine extends StateMachine {
             this,
             Operation.Routing::isSharded,
             Map.of(
-                    Operation.UPSERT, UpsertHandler::new,
-                    Operation.UPDATE, UpdateHandler::new,
-                    Operation.IMPORT_ROWS, ImportHandler::new,
-                    Operation.DELETE, DeleteHandler::new));
+                    Operation.UPSERT,
+                    UpsertHandler::new,
+                    Operation.NAMED_UPSERT,
+                    UpsertHandler::new,
+                    Operation.UPDATE,
+                    UpdateHandler::new,
+                    Operation.IMPORT_ROWS,
+                    ImportHandler::new,
+                    Operation.DELETE,
+                    DeleteHandler::new,
+                    Operation.NAMED_DELETE,
+                    DeleteHandler::new));
 
     /**
      * Creates the state before the first entry. The limits and shards must be equal on all replicas.

@@ -46,6 +46,10 @@ final class DeleteHandler implements WriteHandler<DataStateMachine> {
             outcome.finishOwnershipError(ownership);
             return;
         }
+        if (!collection.matchesName(request.nameHash())) {
+            outcome.finishRejected(ErrorCode.STALE_CATALOG);
+            return;
+        }
         int count = request.pointCount();
         for (int i = 0; i < count; i++) {
             owned.recordWrite(collection.id(), request.idHigh(i), request.idLow(i), 0);

@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -16,7 +17,9 @@ final class Ownership {
     /** Like {@link #check}, but accepts a retry that must reach the log to learn the outcome of an earlier attempt. */
     @HotPath
     static ErrorCode checkBeforeAppend(RequestView request, OwnedShards group) {
-        return request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
+        ErrorCode code = request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
+        // As for an Update, the client's next attempt has a new sequence number, so the log must record this outcome.
+        return code == ErrorCode.NOT_OWNER && request.has(RequestField.NAME_HASH) ? ErrorCode.OK : code;
     }
 
     /**

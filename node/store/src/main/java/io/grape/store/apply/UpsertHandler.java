@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
@@ -34,7 +35,9 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }
-        if (collection.dimension() == 0 || upsert.dimension() != collection.dimension()) {
+        // The schema may have changed since a named upsert was applied, and its retry must get the recorded outcome.
+        boolean isCheckedInApply = request.has(RequestField.NAME_HASH);
+        if (upsert.dimension() < 1 || (upsert.dimension() != collection.dimension() && !isCheckedInApply)) {
             return Rejections.dimensionMismatch(request, upsert.dimension(), collection);
         }
         if (!upsert.isConsistent()) {
@@ -45,7 +48,7 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
         if (code != ErrorCode.OK) {
             return code;
         }
-        code = checkPoints(request, collection, limits.node());
+        code = checkPoints(request, limits.node());
         if (code == ErrorCode.OK) {
             code = Ownership.checkBeforeAppend(request, state.shards());
         }
@@ -62,6 +65,10 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             outcome.finishRejected(Rejections.unknownCollection(request));
+            return;
+        }
+        if (!collection.matchesName(request.nameHash())) {
+            outcome.finishRejected(ErrorCode.STALE_CATALOG);
             return;
         }
         if (collection.dimension() != upsert.dimension()) {
@@ -89,7 +96,7 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
     }
 
     @HotPath
-    private ErrorCode checkPoints(RequestView request, Collection collection, NodeLimits limits) {
+    private ErrorCode checkPoints(RequestView request, NodeLimits limits) {
         int payloadOffset = upsert.payloadsOffset();
         for (int i = 0; i < upsert.count(); i++) {
             if (upsert.payloadLength(i) > limits.maxPayloadLength()) {
@@ -100,10 +107,10 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
                 return code;
             }
             payloadOffset += upsert.payloadLength(i);
-            boolean isValid = vectorValidator.isValid(upsert.buffer(), upsert.vectorOffset(i), collection.dimension());
+            boolean isValid = vectorValidator.isValid(upsert.buffer(), upsert.vectorOffset(i), upsert.dimension());
             if (!isValid) {
                 return Rejections.invalidVector(
-                        request, Rejections.describePoint(request, i), upsert.vectorOffset(i), collection);
+                        request, Rejections.describePoint(request, i), upsert.vectorOffset(i), upsert.dimension());
             }
         }
         return ErrorCode.OK;

@@ -1,11 +1,13 @@
 package io.grape.store.query;
 
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NamedGetDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.model.PointId;
 import io.grape.platform.HotPath;
@@ -29,6 +31,9 @@ import org.agrona.ExpandableArrayBuffer;
 final class GetHandler implements ReadHandler {
     private static final long ABSENT = -1;
 
+    /** The client repeats a larger {@code NamedGet} as a {@code Query}, which reads in pages. */
+    private static final int MAX_NAMED_BYTES = 4 << 20;
+
     private final QueryContext context;
     private final ResponseSender replies;
     private final ResultReservation reservation;
@@ -39,6 +44,7 @@ final class GetHandler implements ReadHandler {
     private ExpandableArrayBuffer payloads = new ExpandableArrayBuffer();
     private MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final GetDecoder get = new GetDecoder();
+    private final NamedGetDecoder namedGet = new NamedGetDecoder();
     private GetReplyEncoder getReply = new GetReplyEncoder();
 
     private int vectorsLength;
@@ -70,6 +76,9 @@ final class GetHandler implements ReadHandler {
         Collection collection = group.data().catalog().byId(get.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
+        }
+        if (!collection.matchesName(request.nameHash())) {
+            return ErrorCode.STALE_CATALOG;
         }
         boolean withVectors = get.withVectors() == BooleanType.TRUE;
         GetDecoder.PointsDecoder points = get.points();
@@ -139,6 +148,17 @@ final class GetHandler implements ReadHandler {
             StoreView view,
             GetReplyEncoder.PointsEncoder entries,
             WorkMeter meter) {
+        boolean isNamed = request.operation() == Operation.NAMED_GET;
+        boolean withVector = get.withVectors() == BooleanType.TRUE;
+        boolean withPayload = isNamed ? request.decode(namedGet).withPayload() == BooleanType.TRUE : withVector;
+        int maxBytes = Math.min(context.maxReplyLength(), isNamed ? MAX_NAMED_BYTES : Integer.MAX_VALUE);
+        Column column = collection.defaultColumn();
+        if (isNamed
+                && withVector
+                && (column == null || collection.schema().columns().size() > 1)) {
+            return request.reject(
+                    ErrorCode.UNKNOWN_VECTOR, "a dense default vector is not the collection's only one; send a Query");
+        }
         GetDecoder.PointsDecoder points = request.decode(get).points();
         while (points.hasNext()) {
             PointIdDecoder id = points.next().id();
@@ -147,33 +167,37 @@ final class GetHandler implements ReadHandler {
             entries.next().id().high(id.high()).low(id.low());
             entries.version(number == StoreView.NO_ROW ? ABSENT : view.version(number))
                     .payloadLength(0);
-            if (number == StoreView.NO_ROW || get.withVectors() != BooleanType.TRUE) {
+            if (number == StoreView.NO_ROW) {
                 continue;
             }
-            Column column = collection.defaultColumn();
-            view.read(number, row);
-            if (column == null || !row.has(column.id())) {
-                return noDefaultVector(request, collection);
+            // Only the selected values are read, so damage to another one does not fail the request.
+            if (withVector) {
+                if (column == null || !view.hasVector(number, column.id())) {
+                    return noDefaultVector(request, collection, id);
+                }
+                view.read(number, column.id(), row).getDense(column, vectors, vectorsLength);
+                vectorsLength += column.dimension() * Float.BYTES;
+                meter.charge(row.valueBytes());
             }
-            row.getDense(column, vectors, vectorsLength);
-            vectorsLength += column.dimension() * Float.BYTES;
-            payloads.putBytes(payloadsLength, row.buffer(), row.offset(Row.PAYLOAD), row.length(Row.PAYLOAD));
-            payloadsLength += row.length(Row.PAYLOAD);
-            entries.payloadLength(row.length(Row.PAYLOAD));
-            meter.charge(row.valueBytes());
-            if (vectorsLength + payloadsLength > context.maxReplyLength()) {
-                return Rejections.replyTooLarge(
-                        request, points.count(), vectorsLength + payloadsLength, context.maxReplyLength());
+            if (withPayload) {
+                int length = view.read(number, Row.PAYLOAD, row).length(Row.PAYLOAD);
+                payloads.putBytes(payloadsLength, row.buffer(), row.offset(Row.PAYLOAD), length);
+                payloadsLength += length;
+                entries.payloadLength(length);
+                meter.charge(length);
+            }
+            if (vectorsLength + payloadsLength > maxBytes) {
+                return Rejections.replyTooLarge(request, points.count(), vectorsLength + payloadsLength, maxBytes);
             }
             reservation.growTo((long) vectorsLength + payloadsLength);
         }
         return ErrorCode.OK;
     }
 
-    private ErrorCode noDefaultVector(RequestView request, Collection collection) {
+    private static ErrorCode noDefaultVector(RequestView request, Collection collection, PointIdDecoder id) {
         return request.reject(
                 ErrorCode.DIMENSION_MISMATCH,
-                "point " + new PointId(row.idHigh(), row.idLow()) + " in collection '" + collection.name()
+                "point " + new PointId(id.high(), id.low()) + " in collection '" + collection.name()
                         + "' has no unnamed dense vector, which get returns for every point; use retrieve instead");
     }
 

@@ -114,7 +114,7 @@ final class SearchBatchHandler implements ReadHandler {
         for (int i = 0; i < queries; i++) {
             boolean isValid = vectorValidator.isValid(request.buffer(), vectors + i * rowBytes, collection.dimension());
             if (!isValid) {
-                return Rejections.invalidVector(request, "query " + i, vectors + i * rowBytes, collection);
+                return Rejections.invalidVector(request, "query " + i, vectors + i * rowBytes, collection.dimension());
             }
         }
         return ErrorCode.OK;

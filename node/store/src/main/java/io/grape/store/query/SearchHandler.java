@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -33,6 +34,7 @@ final class SearchHandler implements ReadHandler {
     private final SearchDecoder search = new SearchDecoder();
     private final SearchParametersReader options = new SearchParametersReader();
     private final SearchReplyEncoder hits = new SearchReplyEncoder();
+    private final SearchHitsWriter namedReply = new SearchHitsWriter();
     private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
 
     SearchHandler(QueryContext context, ResponseSender replies) {
@@ -46,6 +48,8 @@ final class SearchHandler implements ReadHandler {
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         request.decode(search);
         DirectBuffer message = request.buffer();
+        // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
+        ownership.begin(group);
         Collection collection = group.data().catalog().byId(search.collectionId());
         int vectorLength = search.vectorLength();
         int vectorOffset = search.limit() + SearchDecoder.vectorHeaderLength();
@@ -60,19 +64,28 @@ final class SearchHandler implements ReadHandler {
             return code;
         }
         long index = group.appliedIndex().getAsLong();
-        ownership.begin(group);
         StoreView view = views.get(group.groupId(), collection).begin();
         try {
+            // Once the snapshot is pinned, a migration cannot change the result, however long the search takes.
+            code = ownership.end();
+            if (code != ErrorCode.OK) {
+                return code;
+            }
             Hits results = view.search(
                     Objects.requireNonNull(collection.defaultColumn()),
                     message,
                     vectorOffset,
                     search.k(),
                     options.parameters().meter(meter));
-            code = ownership.end();
-            if (code == ErrorCode.OK) {
-                ownership.recordSearches(1);
+            ownership.recordSearches(1);
+            if (request.operation() == Operation.SEARCH) {
                 send(group.groupId(), index, view, results);
+                return ErrorCode.OK;
+            }
+            namedReply.begin(reply, request, group.groupId(), index, ownership);
+            code = namedReply.putHits(request, collection, view, results, meter);
+            if (code == ErrorCode.OK) {
+                replies.send(search.sessionId(), reply, namedReply.length());
             }
             return code;
         } finally {
@@ -87,6 +100,9 @@ final class SearchHandler implements ReadHandler {
 
     @HotPath
     private ErrorCode validate(RequestView request, Collection collection, int vectorOffset, int vectorLength) {
+        if (!collection.matchesName(request.nameHash())) {
+            return ErrorCode.STALE_CATALOG;
+        }
         int maxK = context.limits().maxK();
         if (search.k() < 1 || search.k() > maxK) {
             return Rejections.invalidK(request, search.k(), maxK);
@@ -95,7 +111,9 @@ final class SearchHandler implements ReadHandler {
             return Rejections.dimensionMismatch(request, vectorLength / Float.BYTES, collection);
         }
         boolean isValid = vectorValidator.isValid(request.buffer(), vectorOffset, collection.dimension());
-        return isValid ? ErrorCode.OK : Rejections.invalidVector(request, "the query", vectorOffset, collection);
+        return isValid
+                ? ErrorCode.OK
+                : Rejections.invalidVector(request, "the query", vectorOffset, collection.dimension());
     }
 
     @HotPath

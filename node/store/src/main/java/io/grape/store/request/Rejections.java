@@ -90,8 +90,8 @@ public final class Rejections {
      * @param subject identifies the vector to the user, such as "point 17"
      * @param offset offset of the vector in the request's buffer
      */
-    public static ErrorCode invalidVector(RequestView request, String subject, int offset, Collection collection) {
-        for (int i = 0; i < collection.dimension(); i++) {
+    public static ErrorCode invalidVector(RequestView request, String subject, int offset, int dimension) {
+        for (int i = 0; i < dimension; i++) {
             float value = request.buffer().getFloat(offset + i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
             if (!Float.isFinite(value)) {
                 return request.reject(
@@ -100,7 +100,7 @@ public final class Rejections {
                                 + ", but all components must be finite; check the source of the vector");
             }
         }
-        double squaredNorm = new VectorValidator().squaredNorm(request.buffer(), offset, collection.dimension());
+        double squaredNorm = new VectorValidator().squaredNorm(request.buffer(), offset, dimension);
         return request.reject(
                 ErrorCode.NOT_FINITE,
                 subject + " has norm " + norm(squaredNorm) + ", but the maximum is "

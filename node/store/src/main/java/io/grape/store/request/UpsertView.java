@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A flyweight with random access to the ids, vectors and payloads of an {@code Upsert}.
+ * A flyweight with random access to the ids, vectors and payloads of an {@code Upsert} or {@code NamedUpsert}.
  *
  * <p>The frame's bounds must already be validated; {@link #isConsistent()} checks the remaining constraints. Not
  * thread-safe. Does not allocate.
@@ -43,7 +43,8 @@ public final class UpsertView {
     @HotPath
     public UpsertView wrap(DirectBuffer message, int offset) {
         buffer = message;
-        decoder.wrapAndApplyHeader(message, offset, header);
+        header.wrap(message, offset);
+        decoder.wrap(message, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
         UpsertDecoder.PointsDecoder points = decoder.points();
         count = points.count();
         elementsOffset = decoder.limit();

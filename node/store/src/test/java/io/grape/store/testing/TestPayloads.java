@@ -2,6 +2,9 @@ package io.grape.store.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grape.model.Payloads;
+import tools.jackson.databind.node.ObjectNode;
+
 /** Builds the JSON payloads of plain upserts. */
 public final class TestPayloads {
     private static final String PREFIX = "{\"v\":\"";
@@ -19,9 +22,13 @@ public final class TestPayloads {
         return of("x".repeat(length - PREFIX.length() - SUFFIX.length()));
     }
 
+    /** Returns {@link #of} as a read returns it. */
+    public static ObjectNode tree(Object value) {
+        return Payloads.parse(of(value));
+    }
+
     /** Returns the number that was passed to {@link #of}. */
-    public static int number(byte[] payload) {
-        String json = new String(payload, UTF_8);
-        return Integer.parseInt(json, PREFIX.length(), json.length() - SUFFIX.length(), 10);
+    public static int number(ObjectNode payload) {
+        return Integer.parseInt(payload.get("v").stringValue());
     }
 }

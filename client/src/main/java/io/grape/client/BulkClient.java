@@ -1,0 +1,53 @@
+package io.grape.client;
+
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.codecs.Operation;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Bulk ingestion: writes points that are already encoded, without an object per point. {@link BatchIngestor} fills and
+ * pipelines the batches itself.
+ *
+ * <p>Thread-safe. Obtain an instance from {@link GrapeClient#bulk}. The rules of that class apply.
+ */
+public final class BulkClient {
+    private final RequestRouter router;
+
+    BulkClient(RequestRouter router) {
+        this.router = router;
+    }
+
+    /**
+     * Inserts or replaces points. The batch is divided by Raft group and by size, and each part is atomic.
+     *
+     * @param batch the points to write; may be reused as soon as this method returns
+     * @throws io.grape.codecs.GrapeException with {@code EMPTY_BATCH} or {@code DIMENSION_MISMATCH} if the batch is invalid, or
+     *     {@code VERSION_MISMATCH} if a {@linkplain PointBatch#ifVersion condition} fails
+     */
+    public WriteResult upsert(CollectionInfo collection, PointBatch batch) {
+        router.checkNotPollingThread();
+        return FutureReply.await(upsertAsync(collection, batch));
+    }
+
+    /** Asynchronous version of {@link #upsert}. Retries can reorder concurrent writes. */
+    public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, PointBatch batch) {
+        var reply = new FutureReply<>(Operation.UPSERT.replyTemplateId(), ReplyDecoder::upsert);
+        router.upsert(collection, batch, reply);
+        return reply;
+    }
+
+    /** Returns the API for resumable loads, whose writes are deduplicated across application restarts. */
+    public SequencedWrites sequenced() {
+        return new SequencedWrites(router);
+    }
+
+    /** Returns the API with which backups read and write the stored form of a collection's points. */
+    public RowTransfer rows(CollectionInfo collection) {
+        return new RowTransfer(router, collection);
+    }
+}

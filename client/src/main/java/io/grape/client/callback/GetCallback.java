@@ -1,0 +1,24 @@
+package io.grape.client.callback;
+
+import io.grape.codecs.sbe.ErrorCode;
+
+/**
+ * Receives the outcome of {@link io.grape.client.CallbackClient#get}. Each request produces exactly one result or error, unless it is
+ * cancelled. Methods are called on the client's polling thread and must not block.
+ */
+public interface GetCallback extends Cancellable {
+    /**
+     * Called when the read succeeds.
+     *
+     * @param points one entry per requested id, in request order; valid only during this call
+     */
+    void onPoints(PointCursor points);
+
+    /**
+     * Called when the read fails or times out.
+     *
+     * @param code the error code; see {@link io.grape.client.RetryAdvice#of}
+     * @param message human-readable description of the error
+     */
+    void onError(ErrorCode code, String message);
+}

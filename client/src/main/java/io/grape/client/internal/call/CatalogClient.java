@@ -1,0 +1,143 @@
+package io.grape.client.internal.call;
+
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.ReplyDecoder.Listing;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Names;
+import io.grape.model.schema.SchemaChange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/**
+ * Reads and changes the catalog. All methods block. Thread-safe.
+ *
+ * <p>The metadata group commits a change before the data groups receive it. Changes and lookups wait for the data
+ * groups, so once any client has resolved a name in the new way, no group accepts a request that resolved it in the
+ * old way.
+ */
+public final class CatalogClient {
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int MAX_BINDINGS = 4096;
+
+    private final RequestRouter router;
+    private final Map<String, CollectionBinding> bindings = new ConcurrentHashMap<>();
+
+    public CatalogClient(RequestRouter router) {
+        this.router = router;
+    }
+
+    /** Returns the binding that all views of a name share. */
+    public CollectionBinding bind(String name) {
+        CollectionBinding binding = bindings.get(name);
+        if (binding == null) {
+            binding = new CollectionBinding(this, name, get(name));
+            if (bindings.size() >= MAX_BINDINGS) {
+                bindings.clear();
+            }
+            bindings.put(name, binding);
+        }
+        return binding;
+    }
+
+    public List<CollectionInfo> list() {
+        return fetch("").collections();
+    }
+
+    public Optional<CollectionInfo> find(String name) {
+        return awaitPropagation(name).collections().stream()
+                .filter(info -> info.definition().names().contains(name))
+                .findAny();
+    }
+
+    public CollectionInfo get(String name) {
+        return find(name).orElseThrow(() -> unknown(name));
+    }
+
+    /** Looks up a collection by id, in case it has been renamed. */
+    CollectionInfo refresh(CollectionInfo old) {
+        Predicate<CollectionInfo> isSame = info -> info.id() == old.id();
+        return find(old.name())
+                .filter(isSame)
+                .or(() -> awaitPropagation("").collections().stream()
+                        .filter(isSame)
+                        .findAny())
+                .orElseThrow(() -> unknown(old.name()));
+    }
+
+    public CollectionInfo create(String name, CollectionSchema schema, boolean mustBeNew) {
+        Names.checkCollection(name);
+        commit(router.request().createCollection(name, schema, mustBeNew));
+        return get(name);
+    }
+
+    public void drop(String name) {
+        CollectionInfo info = get(name);
+        if (!info.name().equals(name)) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_COLLECTION,
+                    "'" + name + "' is an alias; delete the alias, or drop collection '" + info.name()
+                            + "' by its own name");
+        }
+        commit(router.request().dropCollection(info));
+        awaitPropagation(name);
+    }
+
+    public CollectionInfo rename(CollectionInfo info, String name) {
+        Names.checkCollection(name);
+        commit(router.request().renameCollection(info, name));
+        return get(name);
+    }
+
+    public CollectionInfo alter(CollectionInfo info, List<SchemaChange> changes) {
+        commit(router.request().alterCollection(info, changes));
+        return refresh(info);
+    }
+
+    public void updateAliases(List<AliasAction> actions) {
+        commit(router.request().updateAliases(actions));
+        awaitPropagation("");
+    }
+
+    private void commit(ClientRequest request) {
+        router.await(request, ReplyDecoder::write);
+    }
+
+    private Listing fetch(String name) {
+        return router.await(router.request().listCollections(name), ReplyDecoder::collections);
+    }
+
+    /** Returns a listing whose revision has reached every group. */
+    private Listing awaitPropagation(String name) {
+        long deadlineNs = System.nanoTime() + router.timeoutNs();
+        Listing first = fetch(name);
+        Listing latest = first;
+        while (latest.minRevision() < first.revision()) {
+            if (System.nanoTime() - deadlineNs >= 0) {
+                throw new GrapeException(
+                        ErrorCode.TIMED_OUT,
+                        "catalog revision " + first.revision()
+                                + " is committed, but did not reach every group before the deadline; look the collection up to keep waiting");
+            }
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+            latest = fetch(name);
+        }
+        return latest.minRevision() >= latest.revision() ? latest : first;
+    }
+
+    private static GrapeException unknown(String name) {
+        return new GrapeException(
+                ErrorCode.UNKNOWN_COLLECTION,
+                "collection '" + name + "' does not exist; check the name or create it first");
+    }
+}

@@ -1,0 +1,213 @@
+package io.grape.client.internal.call;
+
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.routing.WriteCall;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.schema.Names;
+import io.grape.model.stage.Stage;
+import io.grape.model.update.Update;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the collection that a {@link io.grape.client.CollectionClient} refers to, and repeats a call if the cache was stale.
+ *
+ * <p>A binding made by name sends the hash of that name with the collection id. A group rejects the request if the
+ * collection no longer has the name, so the cache needs no expiry. Thread-safe.
+ */
+public final class CollectionBinding {
+
+    private static final long LAGGING_REPLICA_DELAY_NS = 2_000_000;
+    private static final Set<ErrorCode> SCHEMA_ERRORS = Set.of(
+            ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.BAD_REQUEST, ErrorCode.FILTER_TOO_WIDE);
+
+    private final CatalogClient catalog;
+    private final @Nullable String name;
+    private final long nameHash;
+    private volatile CollectionInfo cached;
+
+    /** @param name the name or alias to follow, or null to stay with the given collection */
+    public CollectionBinding(CatalogClient catalog, @Nullable String name, CollectionInfo collection) {
+        this.catalog = catalog;
+        this.name = name;
+        this.nameHash = name == null ? RequestView.ANY_NAME : Names.hash(name);
+        this.cached = Objects.requireNonNull(collection, "collection");
+    }
+
+    public CollectionInfo cached() {
+        return cached;
+    }
+
+    /** Returns the target of a request that cannot carry the name hash. Blocks if this binding follows a name. */
+    public CollectionInfo resolve() {
+        return name == null ? cached : refresh();
+    }
+
+    /** Looks the collection up again. Blocks. */
+    public CollectionInfo refresh() {
+        return remember(name == null ? catalog.refresh(cached) : catalog.get(name));
+    }
+
+    public CollectionInfo remember(CollectionInfo collection) {
+        cached = collection;
+        return collection;
+    }
+
+    /**
+     * Starts a read. One that is a single compact message needs no thread, unless it has to be repeated.
+     *
+     * @param onlyStage the only stage that {@code read} sends, or null if that is not known
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The dependent stage only forwards cancellation.
+    public <T> CompletableFuture<T> readAsync(
+            RequestRouter router,
+            ReadOptions options,
+            AsyncReads threads,
+            @Nullable Stage onlyStage,
+            Function<QueryCall, T> read) {
+        long deadlineNs = System.nanoTime() + router.timeoutNs();
+        QueryCall call = new QueryCall(router, cached, nameHash, options, deadlineNs);
+        var reply = onlyStage == null || options.heapListener() != null ? null : call.trySendCompact(onlyStage);
+        if (reply == null) {
+            return threads.start(() -> read(router, options, read), router.timeoutNs());
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        result.whenComplete((value, failure) -> reply.cancel(false));
+        reply.whenComplete((results, failure) -> {
+            if (failure == null) {
+                AsyncReads.complete(result, () -> read.apply(call.withResults(results)));
+            } else if (failure instanceof GrapeException error
+                    && (mayHaveMoved(error) || CompactRead.needsQuery(error))) {
+                threads.resume(result, () -> read(router, options, read, deadlineNs), deadlineNs - System.nanoTime());
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /** Runs a read on the calling thread. */
+    public <T> T read(RequestRouter router, ReadOptions options, Function<QueryCall, T> read) {
+        return read(router, options, read, System.nanoTime() + router.timeoutNs());
+    }
+
+    private <T> T read(RequestRouter router, ReadOptions options, Function<QueryCall, T> read, long deadlineNs) {
+        CollectionInfo used = cached;
+        while (true) {
+            try {
+                return read.apply(new QueryCall(router, used, nameHash, options, deadlineNs));
+            } catch (GrapeException failure) {
+                if (!mayHaveMoved(failure)) {
+                    throw failure;
+                }
+                used = retarget(used, failure, deadlineNs);
+            }
+        }
+    }
+
+    /** Starts an update. Invalid operations throw directly, except on the polling thread. */
+    public CompletableFuture<WriteResult> update(RequestRouter router, List<Update> operations) {
+        UpdateAttempts attempts = new UpdateAttempts(router, operations);
+        attempts.start(cached);
+        return attempts.result;
+    }
+
+    private boolean mayHaveMoved(GrapeException failure) {
+        return name != null
+                && (failure.code() == ErrorCode.STALE_CATALOG || failure.code() == ErrorCode.UNKNOWN_COLLECTION);
+    }
+
+    /** Returns the collection for another attempt, or throws if there is no reason or no time for one. */
+    private CollectionInfo retarget(CollectionInfo used, GrapeException failure, long deadlineNs) {
+        CollectionInfo current = refresh();
+        if (System.nanoTime() - deadlineNs >= 0) {
+            throw failure;
+        }
+        if (current.id() == used.id()) {
+            if (failure.code() != ErrorCode.STALE_CATALOG) {
+                throw failure;
+            }
+            // The replica has yet to learn the name, or the alias was switched back.
+            LockSupport.parkNanos(LAGGING_REPLICA_DELAY_NS);
+        }
+        return current;
+    }
+
+    /**
+     * Repeats an update only if the previous attempt left no trace: it was not sent, every group rejected the name
+     * (see {@link WriteCall}), or its collection was dropped.
+     */
+    private final class UpdateAttempts {
+        final CompletableFuture<WriteResult> result = new CompletableFuture<>();
+        private final RequestRouter router;
+        private final List<Update> operations;
+        private final long deadlineNs;
+
+        UpdateAttempts(RequestRouter router, List<Update> operations) {
+            this.router = router;
+            this.operations = operations;
+            this.deadlineNs = System.nanoTime() + router.timeoutNs();
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // The dependent stages only forward outcomes.
+        void start(CollectionInfo used) {
+            CompletableFuture<WriteResult> attempt;
+            try {
+                attempt = new WriteCall(router, nameHash, result::isDone)
+                        .start(UpdateWrite.of(used, operations, router.table()));
+            } catch (ModelException invalid) {
+                if (!SCHEMA_ERRORS.contains(invalid.code())) {
+                    throw invalid;
+                }
+                if (router.core().isPollingThread()) {
+                    restartInBackground(() -> withNewSchema(used, invalid));
+                } else {
+                    start(withNewSchema(used, invalid));
+                }
+                return;
+            }
+            attempt.whenComplete((value, failure) -> {
+                if (failure == null) {
+                    result.complete(value);
+                } else if (failure instanceof GrapeException error && mayHaveMoved(error)) {
+                    restartInBackground(() -> retarget(used, error, deadlineNs));
+                } else {
+                    result.completeExceptionally(failure);
+                }
+            });
+        }
+
+        private CollectionInfo withNewSchema(CollectionInfo used, ModelException invalid) {
+            CollectionInfo current = refresh();
+            if (current.schema().columns().equals(used.schema().columns())) {
+                throw invalid;
+            }
+            return current;
+        }
+
+        /** The lookup blocks, which the polling thread must not. */
+        private void restartInBackground(Supplier<CollectionInfo> lookup) {
+            Thread.ofVirtual().name("grape-lookup").start(() -> {
+                try {
+                    CollectionInfo current = lookup.get();
+                    if (!result.isDone()) {
+                        start(current);
+                    }
+                } catch (RuntimeException failure) {
+                    result.completeExceptionally(failure);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.grape.client.internal.call;
+
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.CountResult;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.ScrollPage;
+import io.grape.client.internal.query.Coordinator;
+import io.grape.client.internal.query.RankedHits;
+import io.grape.client.internal.query.StageTransport;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.ReplyDecoder;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.TreeSize;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageCodec;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StageResult;
+import io.grape.model.stage.StageResultCodec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the {@link Coordinator} to the cluster for one call. Blocks, and is used by one thread at a time. */
+public final class QueryCall implements StageTransport {
+    private final RequestRouter router;
+    private final CollectionInfo collection;
+    private final long nameHash;
+    private final ReadOptions options;
+    private final long deadlineNs;
+    private final @Nullable LongConsumer heapListener;
+    private final Map<Integer, Position> firstPositions = new TreeMap<>();
+    private final Map<Integer, Position> lastPositions = new TreeMap<>();
+    private int largestRequestBytes;
+    private @Nullable Map<Position, List<StageResult>> receivedResults;
+
+    QueryCall(RequestRouter router, CollectionInfo collection, long nameHash, ReadOptions options, long deadlineNs) {
+        this.router = router;
+        this.collection = collection;
+        this.nameHash = nameHash;
+        this.options = options;
+        this.deadlineNs = deadlineNs;
+        this.heapListener = options.heapListener();
+    }
+
+    public Coordinator coordinator() {
+        return new Coordinator(this, () -> ThreadLocalRandom.current().nextLong());
+    }
+
+    public QueryResult query(QueryRequest request) {
+        return queryBatch(List.of(request)).getFirst();
+    }
+
+    public List<QueryResult> queryBatch(List<QueryRequest> requests) {
+        List<QueryResult> results = new ArrayList<>(requests.size());
+        for (RankedHits ranked : coordinator().query(requests)) {
+            results.add(new QueryResult(
+                    ranked.toHits(requests.get(results.size()).withVectors()),
+                    ranked.plans(),
+                    List.copyOf(lastPositions.values())));
+        }
+        return results;
+    }
+
+    public ScrollPage scroll(ScrollRequest request) {
+        List<Hit> points = coordinator().scroll(request);
+        List<Position> positions = List.copyOf(firstPositions.values());
+        return points.size() > request.limit()
+                ? new ScrollPage(
+                        points.subList(0, request.limit()), points.getLast().id(), positions)
+                : new ScrollPage(points, null, positions);
+    }
+
+    public CountResult count(Filter filter) {
+        return new CountResult(coordinator().count(filter), List.copyOf(lastPositions.values()));
+    }
+
+    @Override
+    public Map<Integer, List<StageResult>> send(List<Stage> stages) {
+        Map<Position, List<StageResult>> replies = receivedResults != null ? receivedResults : exchange(stages);
+        receivedResults = null;
+        Map<Integer, List<StageResult>> results = new TreeMap<>();
+        replies.forEach((position, reply) -> {
+            firstPositions.putIfAbsent(position.groupId(), position);
+            lastPositions.put(position.groupId(), position);
+            results.put(position.groupId(), reply);
+        });
+        return results;
+    }
+
+    /** Sends a stage as a compact message without waiting, or returns null if it needs a {@code Query}. */
+    @Nullable
+    CompletableFuture<Map<Position, List<StageResult>>> trySendCompact(Stage stage) {
+        CompactRead read = stage instanceof Stage.Points points ? CompactRead.of(points, collection, router) : null;
+        return read == null ? null : call(read.request(), read.decoder());
+    }
+
+    /** Makes the next {@link #send} return the results of {@link #trySendCompact} instead of blocking. */
+    QueryCall withResults(Map<Position, List<StageResult>> results) {
+        receivedResults = results;
+        return this;
+    }
+
+    private Map<Position, List<StageResult>> exchange(List<Stage> stages) {
+        router.checkNotPollingThread();
+        var compact = stages.size() == 1 ? trySendCompact(stages.getFirst()) : null;
+        if (compact != null) {
+            try {
+                return await(compact);
+            } catch (GrapeException rejection) {
+                if (!CompactRead.needsQuery(rejection)) {
+                    throw rejection;
+                }
+            }
+        }
+        byte[] encoded = StageCodec.encode(stages);
+        if (encoded.length > largestRequestBytes) {
+            // One request is in flight at a time: here, in the session's buffer and in the node.
+            onAllocated(3L * (encoded.length - largestRequestBytes));
+            largestRequestBytes = encoded.length;
+        }
+        Map<Position, List<StageResult>> results = new HashMap<>();
+        await(call(router.request().query(collection, encoded), ReplyDecoder::bodies))
+                .forEach((position, body) -> results.put(position, StageResultCodec.decode(body, stages.size())));
+        return results;
+    }
+
+    private <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {
+        checkDeadline();
+        request.withNameHash(nameHash).readAt(options.consistency(), options.node());
+        return router.withTimeout(deadlineNs - System.nanoTime()).call(request, decoder);
+    }
+
+    private static <T> T await(CompletableFuture<T> reply) {
+        try {
+            return FutureReply.await(reply);
+        } finally {
+            // Frees the request slots after an interrupt.
+            reply.cancel(false);
+        }
+    }
+
+    @Override
+    public StageTransport to(String name) {
+        checkDeadline();
+        long remainingNs = deadlineNs - System.nanoTime();
+        CollectionInfo other = new CatalogClient(router.withTimeout(remainingNs)).get(name);
+        return other.id() == collection.id()
+                ? this
+                : new QueryCall(router, other, RequestView.ANY_NAME, options, deadlineNs);
+    }
+
+    @Override
+    public void onRetained(List<StageHit> hits) {
+        if (heapListener != null) {
+            TreeSize payloads = new TreeSize();
+            long encodedBytes = 0;
+            for (StageHit hit : hits) {
+                payloads.add(hit.payload());
+                encodedBytes += hit.sizeBytes();
+            }
+            // Each hit exists both as a StageHit and as a Hit.
+            heapListener.accept(2 * encodedBytes + payloads.bytes());
+        }
+    }
+
+    @Override
+    public void onAllocated(long bytes) {
+        if (heapListener != null) {
+            heapListener.accept(bytes);
+        }
+    }
+
+    @Override
+    public void checkDeadline() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new GrapeException(ErrorCode.TIMED_OUT, "the query was interrupted");
+        }
+        if (System.nanoTime() - deadlineNs >= 0) {
+            throw new GrapeException(
+                    ErrorCode.TIMED_OUT,
+                    "the query did not finish within " + TimeUnit.NANOSECONDS.toMillis(router.timeoutNs())
+                            + " ms; simplify it or raise the timeout");
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.grape.client.internal.call;
+
+import io.grape.client.collection.Consistency;
+import io.grape.client.session.RequestSlot;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings that a view of a collection applies to its reads.
+ *
+ * @param node the node that serves them, or {@link RequestSlot#ANY_NODE} to choose by the consistency level
+ * @param heapListener receives the estimated bytes of each part of a read, or null
+ */
+public record ReadOptions(
+        Consistency consistency, int node, @Nullable LongConsumer heapListener) {
+    public static final ReadOptions DEFAULT = new ReadOptions(Consistency.LINEARIZABLE, RequestSlot.ANY_NODE, null);
+}

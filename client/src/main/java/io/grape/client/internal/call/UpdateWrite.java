@@ -1,0 +1,185 @@
+package io.grape.client.internal.call;
+
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.routing.Splitter;
+import io.grape.client.internal.routing.Write;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.json.BatchHeap;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import io.grape.model.update.UpdateCost;
+import io.grape.model.update.Updates;
+import io.grape.model.update.WriteFilters;
+import io.grape.shards.ShardTable;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of one update. They are divided by their size as an {@code Update}, and only then does each part get its
+ * message, so what is atomic does not depend on that choice.
+ *
+ * @param scope the shards to which operations by filter apply
+ */
+public record UpdateWrite(CollectionInfo collection, List<Update> operations, BitSet scope) implements Write {
+    private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - Splitter.ENVELOPE_BYTES;
+
+    /** A part that is not encoded yet. */
+    private static final class Draft {
+        final BitSet shards = new BitSet();
+        final List<Update> operations = new ArrayList<>();
+        long bytes;
+
+        void add(List<Update> added, BitSet addedShards, long addedBytes) {
+            operations.addAll(added);
+            shards.or(addedShards);
+            bytes += addedBytes;
+        }
+    }
+
+    /** Returns a write to all shards, or throws {@link GrapeException} if an operation does not fit the schema. */
+    public static UpdateWrite of(CollectionInfo collection, List<Update> operations, ShardTable table) {
+        for (Update operation : operations) {
+            Updates.checkVectors(operation, collection.schema());
+            WriteFilters.check(operation, collection.schema(), null);
+        }
+        UpdateCost.check(operations);
+        BitSet allShards = new BitSet();
+        allShards.set(0, table.shardCount());
+        return new UpdateWrite(collection, operations, allShards);
+    }
+
+    @Override
+    public List<Part> split(Splitter splitter) {
+        Map<Integer, List<Draft>> drafts = new TreeMap<>();
+        operations.forEach(operation -> divide(operation, splitter, drafts));
+        List<Part> parts = new ArrayList<>();
+        drafts.forEach((group, owned) -> {
+            // Small parts replicate more smoothly, but operations that are sent together usually depend on each other.
+            Part whole = operations.size() > 1 && owned.size() > 1 ? tryJoin(group, owned, splitter) : null;
+            if (whole != null) {
+                parts.add(whole);
+            } else {
+                owned.forEach(draft -> parts.add(encode(group, draft, splitter)));
+            }
+        });
+        return parts;
+    }
+
+    private void divide(Update operation, Splitter splitter, Map<Integer, List<Draft>> drafts) {
+        List<PointId> ids = Updates.ids(operation);
+        boolean isDivisible = ids.size() > 1;
+        List<Splitter.Slice> slices;
+        if (isDivisible) {
+            List<Point> points = Updates.points(operation);
+            IntUnaryOperator bytesAt = points.isEmpty()
+                    ? i -> UpdateBatches.maxSize(ids.get(i))
+                    : i -> UpdateBatches.maxSize(points.get(i));
+            slices = splitter.byPoint(collection.id(), ids, bytesAt, Integer.MAX_VALUE);
+        } else {
+            slices = Updates.filter(operation) == null
+                    ? splitter.byOwner(collection.id(), ids)
+                    : splitter.byShard(scope);
+        }
+        // Every slice repeats a shared payload or condition, so only the rest was worth dividing.
+        long sharedBytes = UpdateBatches.maxSize(isDivisible ? Updates.subset(operation, List.of()) : operation);
+        for (Splitter.Slice slice : slices) {
+            long bytes = sharedBytes + slice.bytes();
+            List<Draft> owned = drafts.computeIfAbsent(slice.groupId(), group -> new ArrayList<>());
+            if (owned.isEmpty() || owned.getLast().bytes + bytes > splitter.partBytes()) {
+                owned.add(new Draft());
+            }
+            Update share = isDivisible ? Updates.subset(operation, slice.positions()) : operation;
+            owned.getLast().add(List.of(share), slice.shards(), bytes);
+        }
+    }
+
+    /** Returns a group's drafts as one part, or null unless every leader would admit that as a log entry. */
+    private @Nullable Part tryJoin(int group, List<Draft> drafts, Splitter splitter) {
+        Draft whole = new Draft();
+        drafts.forEach(draft -> whole.add(draft.operations, draft.shards, draft.bytes));
+        int maxMessageLength = splitter.router().core().maxMessageLength();
+        if (whole.bytes > Math.min(MAX_OPERATION_BYTES, maxMessageLength - Splitter.ENVELOPE_BYTES)) {
+            return null;
+        }
+        Part part = encode(group, whole, splitter);
+        UpdateDecoder update = part.request().view().decode(new UpdateDecoder());
+        update.skipShards();
+        byte[] body = new byte[update.operationsLength()];
+        update.getOperations(body, 0, body.length);
+        try {
+            long decodedBytes = BatchHeap.estimate(body, BatchHeap.MIN_SHARE_BYTES);
+            return decodedBytes + UpdateCost.check(whole.operations) <= BatchHeap.MIN_SHARE_BYTES ? part : null;
+        } catch (GrapeException tooExpensive) {
+            return null;
+        }
+    }
+
+    private Part encode(int group, Draft draft, Splitter splitter) {
+        RequestRouter router = splitter.router();
+        UpdateWrite contents = new UpdateWrite(collection, List.copyOf(draft.operations), draft.shards);
+        // The leader checks a compact message on its ingress thread, which a large payload would occupy for too long.
+        boolean isSmall = draft.bytes <= MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
+        ClientRequest request = isSmall && splitter.allowsCompactMessages() ? contents.tryCompact(router) : null;
+        if (request == null || request.view().length() > router.core().maxMessageLength()) {
+            request = contents.toUpdate(router, draft.bytes);
+        }
+        return new Part(request.toGroup(group), draft.shards, contents);
+    }
+
+    /** Returns the compact message with the same effect, or null if there is none. */
+    private @Nullable ClientRequest tryCompact(RequestRouter router) {
+        if (operations.size() > 1 || Updates.ids(operations.getFirst()).size() > router.maxPoints()) {
+            return null;
+        }
+        return switch (operations.getFirst()) {
+            case Update.Delete(Selector.Ids(List<PointId> ids)) ->
+                router.request().namedDelete(collection, ids);
+            case Update.Upsert upsert when isPlain(upsert) -> router.request().namedUpsert(collection, upsert.points());
+            default -> null;
+        };
+    }
+
+    /** A repeated id needs an {@code Update}, which stores only its last value. */
+    private boolean isPlain(Update.Upsert upsert) {
+        return upsert.mode() == Update.Mode.UPSERT
+                && upsert.condition().isAll()
+                && collection.dimension() > 0
+                && new HashSet<>(Updates.ids(upsert)).size() == upsert.points().size()
+                && upsert.points().stream()
+                        .map(Point::vectors)
+                        .allMatch(vectors -> vectors.size() == 1 && vectors.containsKey(Vector.DEFAULT_NAME));
+    }
+
+    /**
+     * Encodes all operations, which take at most {@code bytes}, as one {@code Update}.
+     *
+     * @throws GrapeException if a payload is invalid, or with {@code MESSAGE_TOO_LARGE} if they exceed a log entry
+     */
+    public ClientRequest toUpdate(RequestRouter router, long bytes) {
+        operations.forEach(Updates::checkPayloads);
+        if (bytes > MAX_OPERATION_BYTES) {
+            List<PointId> ids = Updates.ids(operations.getFirst());
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the operation " + (ids.isEmpty() ? "by filter" : "on point " + ids.getFirst()) + " is " + bytes
+                            + " bytes long, but the maximum is " + MAX_OPERATION_BYTES
+                            + "; make its vectors, payload or filter smaller");
+        }
+        return router.request().update(collection, scope, operations, (int) bytes);
+    }
+}

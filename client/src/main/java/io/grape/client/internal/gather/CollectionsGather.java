@@ -1,0 +1,75 @@
+package io.grape.client.internal.gather;
+
+import io.grape.client.session.ReplyHandler;
+import io.grape.codecs.sbe.CollectionsReplyDecoder;
+import io.grape.codecs.sbe.CollectionsReplyEncoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/** Combines the metadata group's definitions of collections with the data groups' counts. */
+public final class CollectionsGather extends Gather {
+    private record Counts(long points, long unindexedVectors, long unindexedPayloads) {
+        Counts plus(Counts other) {
+            return new Counts(
+                    points + other.points,
+                    unindexedVectors + other.unindexedVectors,
+                    unindexedPayloads + other.unindexedPayloads);
+        }
+    }
+
+    private final Map<Integer, String> definitions = new TreeMap<>();
+    private final Map<Integer, Counts> counts = new HashMap<>();
+    private long revision;
+    private long minRevision = Long.MAX_VALUE;
+
+    /** Creates a gather whose part 0 is the metadata group. */
+    public CollectionsGather(ReplyHandler target, int parts) {
+        super(target, CollectionsReplyDecoder.TEMPLATE_ID);
+        expect(parts);
+    }
+
+    @Override
+    void merge(int part, DirectBuffer buffer, int offset) {
+        var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        groupId = reply.groupId();
+        index = reply.index();
+        minRevision = Math.min(minRevision, reply.minRevision());
+        if (part == 0) {
+            revision = reply.revision();
+        }
+        for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
+            if (part == 0) {
+                definitions.put(entry.collectionId(), entry.definition());
+            } else {
+                counts.merge(
+                        entry.collectionId(),
+                        new Counts(entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()),
+                        Counts::plus);
+                entry.skipDefinition();
+            }
+        }
+    }
+
+    @Override
+    void finish() {
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+        var merged = new CollectionsReplyEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder());
+        merged.groupId(groupId).index(index).revision(revision).minRevision(minRevision);
+        CollectionsReplyEncoder.CollectionsEncoder out = merged.collectionsCount(definitions.size());
+        definitions.forEach((id, definition) -> {
+            Counts sum = counts.getOrDefault(id, new Counts(0, 0, 0));
+            out.next()
+                    .collectionId(id)
+                    .points(sum.points())
+                    .unindexedVectors(sum.unindexedVectors())
+                    .unindexedPayloads(sum.unindexedPayloads())
+                    .definition(definition);
+        });
+        target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
+    }
+}

@@ -1,0 +1,223 @@
+package io.grape.client.internal.query;
+
+import io.grape.codecs.MessageLimits;
+import io.grape.model.PayloadPath;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.Hit;
+import io.grape.model.query.HitGroup;
+import io.grape.model.query.MatrixRequest;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.stage.Ranking;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StageResult;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes one read over all groups of a collection. Every method blocks, and throws {@code GrapeException} rather
+ * than return a partial result. An instance serves one call on one thread.
+ */
+public final class Coordinator {
+    /** Every query of a matrix lists the whole sample, so this bounds the size of a request. */
+    private static final int MATRIX_IDS_PER_REQUEST = 1 << 16;
+
+    private final StageTransport transport;
+    private final StageRunner runner;
+    private final QueryEvaluator evaluator;
+
+    /** Creates a coordinator that draws the seed of each random sample from {@code seeds}. */
+    public Coordinator(StageTransport transport, LongSupplier seeds) {
+        this.transport = transport;
+        this.runner = new StageRunner(transport);
+        this.evaluator = new QueryEvaluator(transport, runner, seeds);
+    }
+
+    /** Returns the only stage of a search for a given vector, or null for any other query. */
+    public static @Nullable Stage onlyStage(QueryRequest request) {
+        boolean isSearch = request.query() instanceof Query.Nearest nearest
+                && nearest.vector() instanceof Vector
+                && nearest.mmr() == null;
+        return isSearch && request.prefetch().isEmpty() && request.lookupFrom() == null
+                ? Stage.Points.of(request.offset(0).limit(request.offset() + request.limit()))
+                : null;
+    }
+
+    /** Returns the only stage of a retrieval, or null if it has none or several. */
+    public static @Nullable Stage onlyStage(RetrieveRequest request) {
+        List<PointId> ids = request.ids();
+        return ids.isEmpty() || ids.size() > MessageLimits.MAX_K ? null : StageRunner.lookup(ids, request);
+    }
+
+    /** Returns the result of each query, in order. */
+    public List<RankedHits> query(List<QueryRequest> requests) {
+        return evaluator.evaluate(InputResolver.resolve(transport, requests), null);
+    }
+
+    /** Returns the hits per key, ordered by each key's best hit. */
+    public List<HitGroup> groups(GroupsRequest request) {
+        QueryRequest query =
+                InputResolver.resolve(transport, List.of(request.query())).getFirst();
+        Map<Object, Map<PointId, StageHit>> hitsByKey = new HitGrouper(evaluator, request).group(query);
+        // A point with several keys was read once, but is returned once per key.
+        Set<PointId> seen = new HashSet<>();
+        for (Map<PointId, StageHit> hits : hitsByKey.values()) {
+            runner.retain(hits.values().stream()
+                    .filter(hit -> seen.contains(hit.id()))
+                    .toList());
+            seen.addAll(hits.keySet());
+        }
+        GroupsRequest.Lookup lookup = request.lookup();
+        Map<PointId, Hit> points = new HashMap<>();
+        if (lookup != null) {
+            List<PointId> ids = hitsByKey.keySet().stream()
+                    .flatMap(key -> idOf(key).stream())
+                    .toList();
+            points.putAll(new StageRunner(transport.to(lookup.collection()))
+                    .retrieve(new RetrieveRequest(ids, lookup.withPayload(), lookup.withVectors())));
+        }
+        List<HitGroup> groups = new ArrayList<>();
+        hitsByKey.forEach((key, hits) -> groups.add(new HitGroup(
+                key,
+                hits.values().stream()
+                        .map(hit -> hit.toHit(query.withVectors()))
+                        .toList(),
+                lookup == null ? null : idOf(key).map(points::get).orElse(null))));
+        return groups;
+    }
+
+    private static Optional<PointId> idOf(Object key) {
+        if (key instanceof Long number) {
+            return number < 0 ? Optional.empty() : Optional.of(PointId.of(number));
+        }
+        return Optional.ofNullable(PointId.tryParseUuid(key.toString())).map(PointId::of);
+    }
+
+    /** Returns the points that exist, in request order. */
+    public List<Hit> retrieve(RetrieveRequest request) {
+        Map<PointId, Hit> found = runner.retrieve(request);
+        return request.ids().stream().filter(found::containsKey).map(found::get).toList();
+    }
+
+    /** Returns a page. In id order, it is followed by the first point of the next page, if there is one. */
+    public List<Hit> scroll(ScrollRequest request) {
+        QueryRequest query = QueryRequest.of(Objects.requireNonNullElse(request.orderBy(), new Query.IdOrder()))
+                .filter(request.filter())
+                .withPayload(request.withPayload())
+                .withVectors(request.withVectors());
+        int limit =
+                request.orderBy() == null ? Math.clamp(request.limit() + 1L, 1, Integer.MAX_VALUE) : request.limit();
+        return runner.run(Stage.Points.of(query).page(request.offset(), limit)).stream()
+                .map(hit -> hit.toHit(request.withVectors()))
+                .toList();
+    }
+
+    /** Returns the number of matching points. */
+    public long count(Filter filter) {
+        return sum(new Stage.Count(filter));
+    }
+
+    /** Returns the number of points in the payload index on a field. */
+    public long indexedPoints(String path) {
+        return sum(new Stage.IndexedPoints(PayloadPath.parse(path)));
+    }
+
+    private long sum(Stage stage) {
+        return send(stage, StageResult.Count.class).stream()
+                .mapToLong(StageResult.Count::points)
+                .sum();
+    }
+
+    /**
+     * Returns the most frequent values with their exact counts. A value can be frequent overall without being
+     * frequent in any group, so all values are added up, one range of values at a time.
+     */
+    public List<FacetCount> facet(FacetRequest request) {
+        List<FacetCount> best = new ArrayList<>();
+        Object after = null;
+        do {
+            List<StageResult.Facet> pages = send(new Stage.Facet(request, after), StageResult.Facet.class);
+            NavigableMap<Object, Long> totals = new TreeMap<>(Ranking.FACET_VALUES);
+            pages.forEach(
+                    page -> page.counts().forEach(count -> totals.merge(count.value(), count.count(), Long::sum)));
+            after = pages.stream()
+                    .filter(StageResult.Facet::hasMore)
+                    .map(page -> page.counts().getLast().value())
+                    .min(Ranking.FACET_VALUES)
+                    .orElse(null);
+            Map<Object, Long> complete = after == null ? totals : totals.headMap(after, true);
+            for (Map.Entry<Object, Long> total : complete.entrySet()) {
+                best.add(new FacetCount(total.getKey(), total.getValue()));
+            }
+            best = Ranking.best(best, Ranking.FACET_COUNTS, FacetCount::value, request.limit());
+        } while (after != null);
+        return best;
+    }
+
+    /** Samples points and returns the nearest neighbours of each within the sample. */
+    public DistanceMatrix matrix(MatrixRequest request) {
+        QueryRequest sampling = QueryRequest.sample()
+                .filter(request.filter().and(Filter.hasVector(request.using())))
+                .limit(request.sample())
+                .withPayload(PayloadSelector.NONE)
+                .withVectors(VectorSelector.of(request.using()));
+        List<StageHit> sample =
+                new ArrayList<>(query(List.of(sampling)).getFirst().hits());
+        if (sample.size() < 2) {
+            return new DistanceMatrix(List.of(), List.of());
+        }
+        sample.sort(Comparator.comparing(StageHit::id));
+        List<PointId> ids = sample.stream().map(StageHit::id).toList();
+        List<DistanceMatrix.Pair> pairs = new ArrayList<>();
+        int step = Math.max(1, MATRIX_IDS_PER_REQUEST / ids.size());
+        for (int first = 0; first < ids.size(); first += step) {
+            List<StageRunner.Merged> rows =
+                    runner.run(sample.subList(first, Math.min(ids.size(), first + step)).stream()
+                            .map(point -> neighboursOf(point, ids, request))
+                            .toList());
+            for (int row = 0; row < rows.size(); row++) {
+                PointId id = ids.get(first + row);
+                rows.get(row).hits().forEach(hit -> pairs.add(new DistanceMatrix.Pair(id, hit.id(), hit.score())));
+            }
+        }
+        return new DistanceMatrix(ids, pairs);
+    }
+
+    private static Stage.Points neighboursOf(StageHit point, List<PointId> sample, MatrixRequest request) {
+        QueryRequest query = QueryRequest.nearest(
+                        Objects.requireNonNull(point.vectors().get(request.using())))
+                .using(request.using())
+                .limit(Math.min(request.limit(), sample.size()))
+                .withPayload(PayloadSelector.NONE);
+        return Stage.Points.among(
+                sample.stream().filter(id -> !id.equals(point.id())).toList(), query);
+    }
+
+    private <R extends StageResult> List<R> send(Stage stage, Class<R> type) {
+        return transport.send(List.of(stage)).values().stream()
+                .map(results -> type.cast(results.getFirst()))
+                .toList();
+    }
+}

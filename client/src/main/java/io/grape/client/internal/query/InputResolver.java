@@ -1,0 +1,136 @@
+package io.grape.client.internal.query;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.VectorInput;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.Hit;
+import io.grape.model.query.LookupFrom;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.stage.StageHit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Replaces the point ids among the inputs of queries by the points' vectors, with one read per source. */
+final class InputResolver {
+    private static final int MAX_EXAMPLE_BYTES = 16 << 20;
+
+    private final StageTransport transport;
+    private final Map<String, StageTransport> collections = new HashMap<>();
+    private final Map<Source, List<PointId>> wanted = new LinkedHashMap<>();
+    private final Map<Source, Map<PointId, Hit>> found = new HashMap<>();
+
+    private record Source(StageTransport collection, String vector) {}
+
+    private InputResolver(StageTransport transport) {
+        this.transport = transport;
+    }
+
+    /** Returns requests without ids as inputs, whose filters exclude the referenced points of this collection. */
+    static List<QueryRequest> resolve(StageTransport transport, List<QueryRequest> requests) {
+        InputResolver resolver = new InputResolver(transport);
+        requests.forEach(resolver::collect);
+        if (resolver.wanted.isEmpty()) {
+            return requests;
+        }
+        resolver.wanted.forEach((source, ids) -> resolver.found.put(
+                source,
+                new StageRunner(source.collection())
+                        .retrieve(new RetrieveRequest(ids, PayloadSelector.NONE, VectorSelector.of(source.vector())))));
+        List<QueryRequest> resolved = new ArrayList<>();
+        for (QueryRequest request : requests) {
+            Set<PointId> excluded = new LinkedHashSet<>();
+            QueryRequest replaced = resolver.replace(request, excluded);
+            resolved.add(excluded.isEmpty() ? replaced : replaced.where(Filter.not(Filter.hasId(excluded))));
+        }
+        return resolved;
+    }
+
+    private void collect(QueryRequest request) {
+        Source source = sourceOf(request);
+        for (VectorInput input : request.query().inputs()) {
+            if (input instanceof PointId id) {
+                wanted.computeIfAbsent(source, key -> new ArrayList<>()).add(id);
+            }
+        }
+        request.prefetch().forEach(this::collect);
+    }
+
+    private Source sourceOf(QueryRequest request) {
+        LookupFrom lookup = request.lookupFrom();
+        return lookup == null
+                ? new Source(transport, request.using())
+                : new Source(
+                        collections.computeIfAbsent(lookup.collection(), transport::to),
+                        Objects.requireNonNullElse(lookup.vector(), request.using()));
+    }
+
+    private QueryRequest replace(QueryRequest request, Set<PointId> excluded) {
+        UnaryOperator<VectorInput> vectors =
+                input -> input instanceof PointId id ? vectorOf(sourceOf(request), id, excluded) : input;
+        UnaryOperator<Query.Pair> pairs =
+                pair -> new Query.Pair(vectors.apply(pair.positive()), vectors.apply(pair.negative()));
+        Query query = switch (request.query()) {
+            case Query.Nearest nearest -> new Query.Nearest(vectors.apply(nearest.vector()), nearest.mmr());
+            case Query.Recommend recommend ->
+                new Query.Recommend(
+                        map(recommend.positive(), vectors), map(recommend.negative(), vectors), recommend.strategy());
+            case Query.Discover discover ->
+                new Query.Discover(vectors.apply(discover.target()), map(discover.context(), pairs));
+            case Query.Context context -> new Query.Context(map(context.pairs(), pairs));
+            default -> request.query();
+        };
+        checkSize(query);
+        return request.query(query).prefetch(map(request.prefetch(), prefetch -> replace(prefetch, excluded)));
+    }
+
+    /** A short list of ids can stand for more vectors than the heap could encode. */
+    private static void checkSize(Query query) {
+        long bytes = query.inputs().stream()
+                .mapToLong(input -> StageHit.sizeBytes((Vector) input))
+                .sum();
+        if (bytes > MAX_EXAMPLE_BYTES) {
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the examples of a query have " + bytes + " bytes of vectors, but the maximum is "
+                            + MAX_EXAMPLE_BYTES + "; use fewer examples");
+        }
+    }
+
+    private Vector vectorOf(Source source, PointId id, Set<PointId> excluded) {
+        Hit point = found.getOrDefault(source, Map.of()).get(id);
+        if (point == null) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_POINT,
+                    "No point with id " + id + " exists; check the id, or pass a vector instead");
+        }
+        Vector vector = point.vectors().get(source.vector());
+        if (vector == null) {
+            throw ModelException.badRequest("point " + id + " has no vector " + Checks.quote(source.vector())
+                    + "; choose another point or vector");
+        }
+        if (source.collection().equals(transport)) {
+            excluded.add(id);
+        }
+        return vector;
+    }
+
+    private static <T> List<T> map(List<T> values, UnaryOperator<T> function) {
+        return values.stream().map(function).toList();
+    }
+}

@@ -1,0 +1,154 @@
+package io.grape.client.internal.query;
+
+import io.grape.client.collection.GroupPlan;
+import io.grape.model.PayloadPath;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates trees of prefetches bottom-up, with one round trip per level. The groups' results are merged after every
+ * level, so that a parent sees the same candidates for any number of groups.
+ */
+final class QueryEvaluator {
+    /** A formula must have a prefetch to be valid, but the groups need only the scores. */
+    private static final List<QueryRequest> COMPLETED_PREFETCH = List.of(QueryRequest.of(new Query.IdOrder()));
+
+    private final StageTransport transport;
+    private final StageRunner runner;
+    private final LongSupplier seeds;
+
+    private record Node(
+            String name, QueryRequest request, @Nullable PayloadPath groupBy) {
+        boolean isFusion() {
+            return request.query() instanceof Query.Rrf || request.query() instanceof Query.Dbsf;
+        }
+
+        int offset() {
+            return request.query() instanceof Query.Sample && request.prefetch().isEmpty() ? 0 : request.offset();
+        }
+
+        int end() {
+            return offset() + request.limit();
+        }
+
+        /** Fusion reads no points itself, so its prefetches return the selected fields from their own snapshots. */
+        Node child(int index) {
+            QueryRequest child = request.prefetch()
+                    .get(index)
+                    .where(request.filter())
+                    .withPayload(isFusion() ? request.withPayload() : PayloadSelector.NONE)
+                    .withVectors(isFusion() ? request.withVectors() : VectorSelector.NONE);
+            return new Node(name + ".prefetch[" + index + "]", child, isFusion() ? groupBy : null);
+        }
+    }
+
+    QueryEvaluator(StageTransport transport, StageRunner runner, LongSupplier seeds) {
+        this.transport = transport;
+        this.runner = runner;
+        this.seeds = seeds;
+    }
+
+    /** Evaluates requests whose inputs are all vectors. Hits carry their keys at {@code groupBy}, if it is given. */
+    List<RankedHits> evaluate(List<QueryRequest> requests, @Nullable PayloadPath groupBy) {
+        return evaluateLevel(requests.stream()
+                .map(request -> new Node("query", request, groupBy))
+                .toList());
+    }
+
+    /** Accounts for a request that copies the conditions and vector names of another one. */
+    void onDerived(QueryRequest request) {
+        transport.checkDeadline();
+        long conditions =
+                request.filter() instanceof Filter.And and ? and.filters().size() : 1;
+        transport.onAllocated(
+                Long.BYTES * (conditions + request.withVectors().names().size()));
+    }
+
+    private List<RankedHits> evaluateLevel(List<Node> nodes) {
+        List<Node> children = new ArrayList<>();
+        int[] firstChild = new int[nodes.size() + 1];
+        for (int i = 0; i < nodes.size(); i++) {
+            for (int child = 0; child < nodes.get(i).request().prefetch().size(); child++) {
+                children.add(nodes.get(i).child(child));
+                onDerived(children.getLast().request());
+            }
+            firstChild[i + 1] = children.size();
+        }
+        List<RankedHits> prefetched = children.isEmpty() ? List.of() : evaluateLevel(children);
+        List<Stage.Points> stages = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            if (!nodes.get(i).isFusion()) {
+                stages.add(stageOf(nodes.get(i), prefetched.subList(firstChild[i], firstChild[i + 1])));
+            }
+        }
+        Iterator<StageRunner.Merged> merged = runner.run(stages).iterator();
+        List<RankedHits> results = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            Node node = nodes.get(i);
+            List<RankedHits> inputs = prefetched.subList(firstChild[i], firstChild[i + 1]);
+            List<GroupPlan> plans = new ArrayList<>();
+            inputs.forEach(input -> plans.addAll(input.plans()));
+            List<StageHit> hits = node.isFusion()
+                    ? Fusion.fuse(node.request(), inputs, node.end())
+                    : finish(node, merged.next(), plans);
+            results.add(new RankedHits(hits.subList(Math.min(node.offset(), hits.size()), hits.size()), plans));
+        }
+        return results;
+    }
+
+    private Stage.Points stageOf(Node node, List<RankedHits> inputs) {
+        QueryRequest request = node.request()
+                .offset(0)
+                .limit(node.end())
+                .lookupFrom(null)
+                .prefetch(node.request().query() instanceof Query.Formula ? COMPLETED_PREFETCH : List.of());
+        if (request.query() instanceof Query.Nearest nearest && nearest.mmr() != null) {
+            List<String> vectors = new ArrayList<>(request.withVectors().names());
+            vectors.add(request.using());
+            request = request.query(new Query.Nearest(nearest.vector(), null))
+                    .limit(Math.max(1, candidates(node, nearest.mmr())))
+                    .withVectors(new VectorSelector(request.withVectors().all(), vectors));
+        }
+        List<Map<PointId, Float>> prefetched = new ArrayList<>();
+        for (RankedHits input : inputs) {
+            Map<PointId, Float> scores = new LinkedHashMap<>();
+            input.hits().forEach(hit -> scores.put(hit.id(), hit.score()));
+            prefetched.add(scores);
+        }
+        long seed = request.query() instanceof Query.Sample ? seeds.getAsLong() : 0;
+        return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null);
+    }
+
+    private List<StageHit> finish(Node node, StageRunner.Merged merged, List<GroupPlan> plans) {
+        merged.plans().forEach((group, plan) -> plans.add(new GroupPlan(node.name(), group, plan)));
+        if (node.request().query() instanceof Query.Nearest nearest && nearest.mmr() != null) {
+            return new MmrSelector(
+                            merged.metric(),
+                            node.request().using(),
+                            nearest.mmr().diversity())
+                    .select(
+                            merged.hits(),
+                            Math.min(node.end(), candidates(node, nearest.mmr())),
+                            transport::checkDeadline);
+        }
+        return merged.hits();
+    }
+
+    private static int candidates(Node node, Query.Mmr mmr) {
+        return Objects.requireNonNullElse(mmr.candidatesLimit(), node.end());
+    }
+}

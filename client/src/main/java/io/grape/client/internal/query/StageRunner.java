@@ -1,0 +1,182 @@
+package io.grape.client.internal.query;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.schema.Metric;
+import io.grape.model.stage.Ranking;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StagePlan;
+import io.grape.model.stage.StageResult;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Runs stages over a whole collection and merges the groups' hits. Limits the memory that one call accumulates. */
+final class StageRunner {
+    static final long MAX_RESULT_BYTES = 256L << 20;
+
+    private final StageTransport transport;
+    private long resultBytes;
+
+    /** A merged stage. {@code next} is where a read in id order continues, if some group cut it short. */
+    record Merged(
+            List<StageHit> hits, Metric metric, @Nullable PointId next, Map<Integer, StagePlan> plans) {}
+
+    StageRunner(StageTransport transport) {
+        this.transport = transport;
+    }
+
+    /** Returns the points that exist, by id. */
+    Map<PointId, Hit> retrieve(RetrieveRequest request) {
+        Map<PointId, Hit> found = new HashMap<>();
+        for (int first = 0; first < request.ids().size(); first += MessageLimits.MAX_K) {
+            List<PointId> ids =
+                    request.ids().subList(first, Math.min(request.ids().size(), first + MessageLimits.MAX_K));
+            for (StageHit hit : run(lookup(ids, request))) {
+                found.put(hit.id(), hit.toHit(request.withVectors()));
+            }
+        }
+        return found;
+    }
+
+    /** Returns the stage that reads some of a request's ids. */
+    static Stage.Points lookup(List<PointId> ids, RetrieveRequest request) {
+        QueryRequest query = QueryRequest.of(new Query.IdOrder())
+                .withPayload(request.withPayload())
+                .withVectors(request.withVectors());
+        return Stage.Points.among(ids, query.limit(ids.size()));
+    }
+
+    List<StageHit> run(Stage.Points stage) {
+        return run(List.of(stage)).getFirst().hits();
+    }
+
+    /** Runs independent stages in as few round trips as the message limits allow. */
+    List<Merged> run(List<Stage.Points> stages) {
+        List<Merged> results = send(stages);
+        for (int i = 0; i < stages.size(); i++) {
+            Stage.Points stage = stages.get(i);
+            List<StageHit> hits = results.get(i).hits();
+            PointId next = results.get(i).next();
+            while (next != null && hits.size() < stage.request().limit()) {
+                Merged page = send(List.of(stage.page(next, stage.request().limit() - hits.size())))
+                        .getFirst();
+                hits.addAll(page.hits());
+                next = page.next();
+            }
+        }
+        return results;
+    }
+
+    private List<Merged> send(List<Stage.Points> stages) {
+        if (stages.isEmpty()) {
+            return List.of();
+        }
+        if (stages.size() > Stage.MAX_PER_REQUEST) {
+            return sendHalves(stages);
+        }
+        Map<Integer, List<StageResult>> replies;
+        try {
+            replies = transport.send(List.copyOf(stages));
+        } catch (GrapeException failure) {
+            if (failure.code() == ErrorCode.MESSAGE_TOO_LARGE && stages.size() > 1) {
+                return sendHalves(stages);
+            }
+            throw failure;
+        }
+        Merged[] merged = new Merged[stages.size()];
+        Map<Integer, Stage.Points> repeated = new LinkedHashMap<>();
+        for (int i = 0; i < merged.length; i++) {
+            StageResult.Statistics total = totalStatistics(replies, i);
+            if (total != null && stages.get(i).statistics() == null) {
+                repeated.put(i, stages.get(i).statistics(total));
+            } else {
+                merged[i] = merge(stages.get(i), replies, i);
+            }
+        }
+        Iterator<Merged> weighted = send(List.copyOf(repeated.values())).iterator();
+        repeated.keySet().forEach(i -> merged[i] = weighted.next());
+        return List.of(merged);
+    }
+
+    private List<Merged> sendHalves(List<Stage.Points> stages) {
+        List<Merged> results = new ArrayList<>(send(stages.subList(0, stages.size() / 2)));
+        results.addAll(send(stages.subList(stages.size() / 2, stages.size())));
+        return results;
+    }
+
+    /** Returns the collection's statistics if every group answered a stage with its own, and otherwise null. */
+    private static StageResult.@Nullable Statistics totalStatistics(
+            Map<Integer, List<StageResult>> replies, int index) {
+        StageResult.Statistics total = null;
+        for (List<StageResult> reply : replies.values()) {
+            if (!(reply.get(index) instanceof StageResult.Statistics statistics)) {
+                return null;
+            }
+            total = total == null ? statistics : total.plus(statistics);
+        }
+        return total;
+    }
+
+    private Merged merge(Stage.Points stage, Map<Integer, List<StageResult>> replies, int index) {
+        List<StageHit> hits = new ArrayList<>();
+        Map<Integer, StagePlan> plans = new TreeMap<>();
+        Metric metric = Metric.DOT;
+        PointId next = null;
+        for (Map.Entry<Integer, List<StageResult>> reply : replies.entrySet()) {
+            StageResult result = reply.getValue().get(index);
+            if (result instanceof StageResult.Points points && (plans.isEmpty() || points.metric() == metric)) {
+                hits.addAll(points.hits());
+                plans.put(reply.getKey(), points.plan());
+                metric = points.metric();
+                PointId omitted = points.next();
+                next = omitted != null && (next == null || omitted.compareTo(next) < 0) ? omitted : next;
+            } else if (!(result instanceof StageResult.Statistics statistics && statistics.points() == 0)) {
+                // Empty statistics come from a group that has just handed its last shard to the only other one.
+                throw new GrapeException(
+                        ErrorCode.BACK_PRESSURE,
+                        "vector " + Checks.quote(stage.request().using())
+                                + " was redefined during the query; retry it");
+            }
+        }
+        if (next != null) {
+            PointId end = next;
+            hits.removeIf(hit -> hit.id().compareTo(end) >= 0);
+        }
+        List<StageHit> best = Ranking.best(
+                hits,
+                Ranking.of(stage, metric),
+                hit -> Arrays.asList(hit.id(), hit.orderValue()),
+                stage.request().limit());
+        retain(best);
+        return new Merged(best, metric, next, plans);
+    }
+
+    /** Accounts for hits that the call keeps; throws if they do not fit. */
+    void retain(List<StageHit> hits) {
+        transport.onRetained(hits);
+        for (StageHit hit : hits) {
+            resultBytes += hit.sizeBytes();
+        }
+        if (resultBytes > MAX_RESULT_BYTES) {
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the results need at least " + resultBytes + " bytes, but the maximum per call is "
+                            + MAX_RESULT_BYTES + "; lower the limit, or select fewer payload fields and vectors");
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.grape.client.internal.query;
+
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StageResult;
+import java.util.List;
+import java.util.Map;
+
+/** The coordinator's access to one collection, with the consistency level and the deadline of one call. */
+public interface StageTransport {
+    /** Runs stages on groups that together cover every shard, and returns each group's results by group id. */
+    Map<Integer, List<StageResult>> send(List<Stage> stages);
+
+    /** Returns the transport for a collection name or alias, which is this one if it names the same collection. */
+    StageTransport to(String collection);
+
+    /** Throws {@code TIMED_OUT} if the call has expired or has been cancelled. */
+    void checkDeadline();
+
+    /** Reports hits that the call keeps, before their payloads are parsed. May throw to end the call. */
+    default void onRetained(List<StageHit> hits) {}
+
+    /** Reports the estimated heap of anything else that the call keeps. May throw to end the call. */
+    default void onAllocated(long bytes) {}
+}

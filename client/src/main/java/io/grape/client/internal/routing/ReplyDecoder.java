@@ -1,0 +1,227 @@
+package io.grape.client.internal.routing;
+
+import io.grape.client.admin.NodeStatus;
+import io.grape.client.admin.Rebalance;
+import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Position;
+import io.grape.client.collection.WriteResult;
+import io.grape.codecs.Operation;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.CollectionsReplyDecoder;
+import io.grape.codecs.sbe.JoinReplyDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.PlacementReplyDecoder;
+import io.grape.codecs.sbe.QueryReplyDecoder;
+import io.grape.codecs.sbe.RebalanceReplyDecoder;
+import io.grape.codecs.sbe.StatusReplyDecoder;
+import io.grape.codecs.sbe.UpdateReplyDecoder;
+import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.model.log.LogDecoder;
+import io.grape.shards.health.Problem;
+import io.grape.shards.health.ProblemCodec;
+import io.grape.shards.rebalance.MoveState;
+import io.grape.shards.rebalance.RebalanceState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.agrona.DirectBuffer;
+
+/** Decodes validated reply frames into result objects. Each {@code offset} is that of the frame's message header. */
+public final class ReplyDecoder {
+    private ReplyDecoder() {}
+
+    /** Collections at the metadata group's revision, and the lowest revision of any group. */
+    public record Listing(List<CollectionInfo> collections, long revision, long minRevision) {}
+
+    /** Returns the decoder for the reply to a write. */
+    static FutureReply.Decoder<WriteResult> forWrite(Operation operation) {
+        return switch (operation.plain()) {
+            case UPDATE -> ReplyDecoder::update;
+            case UPSERT -> ReplyDecoder::upsert;
+            default -> ReplyDecoder::write;
+        };
+    }
+
+    public static WriteResult write(DirectBuffer buffer, int offset, List<Position> positions) {
+        var reply = new WriteReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        return new WriteResult(
+                reply.changed(),
+                0,
+                reply.replaced(),
+                reply.duplicate() == BooleanType.TRUE,
+                positions.isEmpty() ? List.of(new Position(reply.groupId(), reply.index())) : positions);
+    }
+
+    public static WriteResult upsert(DirectBuffer buffer, int offset, List<Position> positions) {
+        WriteResult write = write(buffer, offset, positions);
+        long inserted = write.changed() - write.replaced();
+        return new WriteResult(write.changed(), inserted, write.replaced(), write.duplicate(), write.positions());
+    }
+
+    static WriteResult update(DirectBuffer buffer, int offset, List<Position> positions) {
+        var reply = new UpdateReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        Position position = new Position(reply.groupId(), reply.index());
+        return new WriteResult(reply.changed(), reply.inserted(), reply.replaced(), false, List.of(position));
+    }
+
+    public static Listing collections(DirectBuffer buffer, int offset, List<Position> positions) {
+        CollectionsReplyDecoder reply =
+                new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        List<CollectionInfo> list = new ArrayList<>();
+        CollectionsReplyDecoder.CollectionsDecoder entry = reply.collections();
+        while (entry.hasNext()) {
+            entry.next();
+            byte[] json = new byte[entry.definitionLength()];
+            entry.getDefinition(json, 0, json.length);
+            list.add(new CollectionInfo(
+                    LogDecoder.definition(json), entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()));
+        }
+        return new Listing(List.copyOf(list), reply.revision(), reply.minRevision());
+    }
+
+    public static Rebalance rebalance(DirectBuffer buffer, int offset, List<Position> positions) {
+        RebalanceReplyDecoder reply =
+                new RebalanceReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        long runId = reply.runId();
+        boolean isRunning = reply.running() == 1;
+        boolean isPaused = reply.paused() == 1;
+        boolean isAutomatic = reply.automatic() == 1;
+        int underReplicated = reply.underReplicated();
+        int maxConcurrent = reply.maxConcurrent();
+        long etaMs = reply.etaMs();
+        List<Rebalance.Move> moves = new ArrayList<>();
+        for (RebalanceReplyDecoder.MovesDecoder move : reply.moves()) {
+            moves.add(new Rebalance.Move(
+                    move.shard(),
+                    move.source(),
+                    move.destination(),
+                    RebalanceState.reasonOf(move.reason()),
+                    MoveState.of(move.state()),
+                    move.bytes(),
+                    move.bytesDone()));
+        }
+        return new Rebalance(
+                runId, isRunning, isPaused, isAutomatic, underReplicated, maxConcurrent, etaMs, moves, reply.text());
+    }
+
+    public static Optional<String> clusterUid(DirectBuffer buffer, int offset, List<Position> positions) {
+        long uid = new StatusReplyDecoder()
+                .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                .clusterUid();
+        // The reply of an older node lacks the field, which then decodes as a negative number.
+        return uid > 0 ? Optional.of(HexFormat.of().toHexDigits(uid)) : Optional.empty();
+    }
+
+    public static NodeStatus status(DirectBuffer buffer, int offset, List<Position> positions) {
+        StatusReplyDecoder reply =
+                new StatusReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        return new NodeStatus(
+                reply.nodeId(),
+                reply.groupId(),
+                reply.leaderNodeId(),
+                reply.term(),
+                reply.lastIndex(),
+                reply.durableIndex(),
+                reply.commitIndex(),
+                reply.appliedIndex(),
+                reply.stateHash(),
+                reply.points(),
+                reply.processId(),
+                reply.isParticipating() != BooleanType.FALSE,
+                reply.syncPolicy(),
+                reply.dataDirectory(),
+                reply.version(),
+                reply.corruption(),
+                reply.desiredReplicas(),
+                reply.activeFeatureVersion(),
+                reply.supportedFeatureVersion(),
+                problems(reply));
+    }
+
+    private static List<Problem> problems(StatusReplyDecoder reply) {
+        byte[] bytes = new byte[reply.problemsLength()];
+        reply.getProblems(bytes, 0, bytes.length);
+        return ProblemCodec.decode(bytes);
+    }
+
+    public static ReplicaPlacement placement(DirectBuffer buffer, int offset, List<Position> positions) {
+        PlacementReplyDecoder reply =
+                new PlacementReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        List<ReplicaPlacement.Node> nodes = new ArrayList<>();
+        for (PlacementReplyDecoder.NodesDecoder node : reply.nodes()) {
+            nodes.add(new ReplicaPlacement.Node(node.nodeId(), node.isDraining() == BooleanType.TRUE));
+        }
+        Map<Integer, List<ReplicaPlacement.Replica>> replicas = new HashMap<>();
+        List<ReplicaPlacement.Group> groupsWithoutReplicas = new ArrayList<>();
+        for (PlacementReplyDecoder.GroupsDecoder group : reply.groups()) {
+            replicas.put(group.groupId(), new ArrayList<>());
+            groupsWithoutReplicas.add(new ReplicaPlacement.Group(
+                    group.groupId(),
+                    group.home(),
+                    phase(group.phase()),
+                    group.isPinned() == BooleanType.TRUE,
+                    group.shards(),
+                    group.configurationIndex(),
+                    List.of()));
+        }
+        for (PlacementReplyDecoder.ReplicasDecoder replica : reply.replicas()) {
+            replicas.computeIfAbsent(replica.groupId(), ignored -> new ArrayList<>())
+                    .add(new ReplicaPlacement.Replica(replica.nodeId(), replica.role()));
+        }
+        return new ReplicaPlacement(
+                nodes,
+                replicas.getOrDefault(RequestRouter.METADATA_GROUP, List.of()),
+                groupsWithoutReplicas.stream()
+                        .map(group -> withReplicas(group, replicas.getOrDefault(group.groupId(), List.of())))
+                        .toList());
+    }
+
+    private static ReplicaPlacement.Group withReplicas(
+            ReplicaPlacement.Group group, List<ReplicaPlacement.Replica> replicas) {
+        return new ReplicaPlacement.Group(
+                group.groupId(),
+                group.homeNodeId(),
+                group.phase(),
+                group.isPinned(),
+                group.shards(),
+                group.configurationIndex(),
+                replicas);
+    }
+
+    private static ReplicaPlacement.Phase phase(short code) {
+        return switch (code) {
+            case 0 -> ReplicaPlacement.Phase.FORMING;
+            case 1 -> ReplicaPlacement.Phase.SERVING;
+            case 2 -> ReplicaPlacement.Phase.RETIRING;
+            case 3 -> ReplicaPlacement.Phase.PARKED;
+            case 4 -> ReplicaPlacement.Phase.LOST;
+            default -> ReplicaPlacement.Phase.UNKNOWN;
+        };
+    }
+
+    public static String joined(DirectBuffer buffer, int offset, List<Position> positions) {
+        return new JoinReplyDecoder()
+                .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                .configuration();
+    }
+
+    /** Slices the frames of a {@code QueryGather}, which does not reuse its buffer. */
+    public static Map<Position, ByteBuffer> bodies(DirectBuffer frames, int offset, List<Position> positions) {
+        Map<Position, ByteBuffer> bodies = new HashMap<>();
+        QueryReplyDecoder reply = new QueryReplyDecoder();
+        for (int i = 0; i < positions.size(); i++) {
+            reply.wrapAndApplyHeader(frames, i == 0 ? offset : reply.limit(), new MessageHeaderDecoder())
+                    .skipSealedShards();
+            int length = reply.skipBody();
+            bodies.put(
+                    new Position(reply.groupId(), reply.index()),
+                    ByteBuffer.wrap(frames.byteArray(), reply.limit() - length, length));
+        }
+        return bodies;
+    }
+}

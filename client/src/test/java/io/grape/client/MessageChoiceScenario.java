@@ -1,0 +1,165 @@
+package io.grape.client;
+
+import static io.grape.model.query.QueryRequest.nearest;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.codecs.FeatureVersion;
+import io.grape.codecs.Operation;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.SearchHitsEncoder;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import io.grape.platform.testing.Wait;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.agrona.ExpandableArrayBuffer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+/** Shows which message the collection API sends for a request, and on which threads. */
+class MessageChoiceScenario extends ClientFixture {
+    private static final Point POINT = Point.of(1, new float[] {1, 2}, Map.of("title", "Alien"));
+
+    private GrapeClient connect(int featureVersion) {
+        cluster.groups = 2;
+        cluster.featureVersion = featureVersion;
+        startNodes(1);
+        return GrapeClient.connect(configWithoutResends().build());
+    }
+
+    /** Rejects every message of a call, and returns their types. */
+    private List<Operation> sent(ErrorCode rejection, ThrowingCallable call) {
+        cluster.requests.clear();
+        cluster.script = (node, request) -> node.reject(request, rejection, -1, -1);
+        assertThatThrownBy(call).hasMessageContaining("rejected: " + rejection);
+        return cluster.requests.stream()
+                .map(request -> GroupFrames.view(request).operation())
+                .distinct()
+                .toList();
+    }
+
+    private void assertSends(Operation expected, ThrowingCallable... calls) {
+        for (ThrowingCallable call : calls) {
+            assertThat(sent(ErrorCode.FORBIDDEN, call)).containsExactly(expected);
+        }
+    }
+
+    @Test
+    void onlySimpleRequestsAreCompact() {
+        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+            CollectionClient words = client.on(WORDS);
+            assertSends(
+                    Operation.NAMED_SEARCH,
+                    () -> words.query(nearest(1, 2)),
+                    () -> words.queryAsync(nearest(1, 2).offset(3).ef(9).scoreThreshold(0f))
+                            .join());
+            assertSends(
+                    Operation.NAMED_GET,
+                    () -> words.onNode(1).retrieve(RetrieveRequest.of(1).withVectors(VectorSelector.ALL)));
+            assertSends(
+                    Operation.NAMED_UPSERT,
+                    () -> words.upsert(POINT),
+                    () -> words.upsert(Point.of(new UUID(1, 2), new float[2])));
+            assertSends(
+                    Operation.NAMED_DELETE,
+                    () -> words.delete(1, 2, 3),
+                    () -> words.deleteAsync(Selector.ids(1)).join());
+            assertSends(
+                    Operation.QUERY,
+                    () -> words.query(nearest(1, 2).where(Filter.field("year").lt(2000))),
+                    () -> words.query(nearest(1, 2).using("image")),
+                    () -> words.query(nearest(1, 2).withVectors(VectorSelector.ALL)),
+                    () -> words.retrieve(RetrieveRequest.of(1).withPayload(PayloadSelector.include("title"))));
+            assertSends(
+                    Operation.UPDATE,
+                    () -> words.upsert(Point.of(1)),
+                    () -> words.update(Update.upsert(POINT).ifVersion(3)),
+                    () -> words.update(Update.upsert(POINT).mode(Update.Mode.INSERT_ONLY)),
+                    () -> words.delete(Selector.where(Filter.all())),
+                    () -> words.delete(GroupFrames.idsOf(WORDS.id(), 1, client.maxBatchPoints() + 1)));
+        }
+    }
+
+    @Test
+    void clusterWithOlderNodesReceivesGeneralMessages() {
+        try (GrapeClient client = connect(FeatureVersion.MAINTENANCE)) {
+            CollectionClient words = client.on(WORDS);
+            assertSends(Operation.QUERY, () -> words.query(nearest(1, 2)), () -> words.retrieve(RetrieveRequest.of(1)));
+            assertSends(Operation.UPDATE, () -> words.upsert(POINT), () -> words.delete(1));
+        }
+    }
+
+    @Test
+    void generalMessageDecidesWhenTheSchemaHasChanged() {
+        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+            CollectionClient words = client.on(WORDS);
+            assertThat(sent(ErrorCode.UNKNOWN_VECTOR, () -> words.upsert(POINT)))
+                    .containsExactly(Operation.NAMED_UPSERT, Operation.UPDATE);
+            assertThat(sent(
+                            ErrorCode.UNKNOWN_VECTOR,
+                            () -> words.queryAsync(nearest(1, 2)).join()))
+                    .containsExactly(Operation.NAMED_SEARCH, Operation.QUERY);
+        }
+    }
+
+    @Test
+    void retrieveAsksOnlyTheOwnersOfItsPoints() {
+        long id = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
+        cluster.script = (node, request) -> node.reply(request, GroupFrames.page(request, 2, id));
+        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+            assertThat(client.on(WORDS).retrieve(RetrieveRequest.of(id))).containsExactly(hit(id, 1, id * 10));
+            assertThat(cluster.requests).extracting(GroupFrames::groupOf).containsExactly(2);
+        }
+    }
+
+    @Test
+    void searchInvolvesOnlyTheCallerAndThePollingThread() {
+        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+            var completer = client.on(WORDS)
+                    .queryAsync(nearest(1, 2))
+                    .thenApply(result -> client.router().core().isPollingThread());
+            Wait.until("both requests", () -> cluster.requests.size() == 2);
+            cluster.requests.forEach(request -> serveHit(nodes.getFirst(), request));
+            assertThat(completer.join()).isTrue();
+
+            cluster.script = MessageChoiceScenario::serveHit;
+            Set<Thread> merging = ConcurrentHashMap.newKeySet();
+            assertThat(client.on(WORDS)
+                            .withHeapListener(bytes -> merging.add(Thread.currentThread()))
+                            .query(nearest(1, 2).scoreThreshold(1f)))
+                    .containsExactly(hit(2, 2, 7).payload(POINT.payload()));
+            assertThat(merging).containsExactly(Thread.currentThread());
+        }
+    }
+
+    /** Each group has one point, whose id and score are the group's id. */
+    private static void serveHit(FakeNode node, Request request) {
+        int group = GroupFrames.groupOf(request);
+        byte[] payload = Payloads.toBytes(POINT.payload());
+        var body =
+                new SearchHitsEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
+        body.hitsCount(1)
+                .next()
+                .score(group)
+                .version(7)
+                .putPayload(payload, 0, payload.length)
+                .id()
+                .low(group);
+        body.metric("COSINE").strategy("graph");
+        node.reply(
+                request,
+                GroupFrames.query(request, group, 1, Arrays.copyOf(body.buffer().byteArray(), body.limit())));
+    }
+}

@@ -1,0 +1,220 @@
+package io.grape.client.internal.query;
+
+import static io.grape.model.query.QueryRequest.nearest;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.Hit;
+import io.grape.model.query.HitGroup;
+import io.grape.model.query.LookupFrom;
+import io.grape.model.query.MatrixRequest;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Metric;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StagePlan;
+import io.grape.model.stage.StageResult;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Checks what the coordinator sends, and how it merges scripted replies from two groups. */
+class CoordinatorTest {
+    private static final StagePlan PLAN = new StagePlan("graph", false, 9, List.of(), 64, 0, 7);
+
+    private final List<List<Stage>> requests = new ArrayList<>();
+    private final ArrayDeque<List<StageResult>> script = new ArrayDeque<>();
+    private final Coordinator coordinator = new Coordinator(new ScriptedTransport(), () -> 1);
+    private int maxStages = Stage.MAX_PER_REQUEST;
+
+    private final class ScriptedTransport implements StageTransport {
+        @Override
+        public Map<Integer, List<StageResult>> send(List<Stage> stages) {
+            if (stages.size() > maxStages) {
+                throw new GrapeException(ErrorCode.MESSAGE_TOO_LARGE, "too large");
+            }
+            requests.add(stages);
+            List<List<StageResult>> replies =
+                    stages.stream().map(stage -> script.remove()).toList();
+            return Map.of(
+                    1,
+                    replies.stream().map(List::getFirst).toList(),
+                    2,
+                    replies.stream().map(List::getLast).toList());
+        }
+
+        @Override
+        public StageTransport to(String collection) {
+            return new ScriptedTransport();
+        }
+
+        @Override
+        public void checkDeadline() {}
+    }
+
+    /** The vector of a point is its id. */
+    private static StageHit hit(long id, float score, Object... keys) {
+        return new StageHit(PointId.of(id), 1, score, null, new byte[0], Map.of("", Vector.dense(id)), List.of(keys));
+    }
+
+    private static StageResult points(StageHit... hits) {
+        return new StageResult.Points(List.of(hits), Metric.DOT, null, PLAN);
+    }
+
+    private void reply(StageResult first, StageResult second) {
+        script.add(List.of(first, second));
+    }
+
+    private Stage.Points sent(int request) {
+        return (Stage.Points) requests.get(request).getFirst();
+    }
+
+    private String query(QueryRequest request) {
+        return coordinator.query(List.of(request)).getFirst().toHits(VectorSelector.NONE).stream()
+                .map(hit -> String.format(Locale.ROOT, "%s:%.2f", hit.id(), hit.score()))
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void nearestTakesOneRoundTripAndAppliesTheOffsetAfterMerging() {
+        reply(points(hit(9, 3), hit(4, 2), hit(5, 1)), points(hit(9, 3), hit(2, 2)));
+        assertThat(query(nearest(1).offset(1).limit(2))).isEqualTo("2:2.00 4:2.00");
+        assertThat(requests).containsExactly(List.of(Stage.Points.of(nearest(1).limit(3))));
+    }
+
+    @Test
+    void fusionRanksMergedPrefetchesThatShareOneRoundTrip() {
+        for (int i = 0; i < 3; i++) {
+            reply(points(hit(1, 3), hit(3, 1)), points(hit(2, 2)));
+            reply(points(hit(3, 8)), points());
+        }
+        QueryRequest rrf = QueryRequest.rrf(nearest(1), nearest(2)).where(Filter.hasVector(""));
+        assertThat(query(rrf.scoreThreshold(0.5f))).isEqualTo("3:0.75 1:0.50");
+        assertThat(query(rrf.query(new Query.Rrf(1, List.of(2f, 0f))))).isEqualTo("1:2.00 2:1.00 3:0.67");
+        assertThat(query(rrf.query(new Query.Dbsf()))).isEqualTo("3:0.83 1:0.67 2:0.50");
+        assertThat(requests).hasSize(3);
+        assertThat(sent(0).request()).isEqualTo(nearest(1).where(Filter.hasVector("")));
+    }
+
+    @Test
+    void rescoringReceivesOnlyTheOverallBestOfAPrefetch() {
+        reply(points(hit(1, 3)), points(hit(2, 4)));
+        reply(points(), points(hit(2, 7)));
+        RankedHits result = coordinator
+                .query(List.of(nearest(2).prefetch(nearest(1).limit(1))))
+                .getFirst();
+        assertThat(sent(0).request().withPayload()).isEqualTo(PayloadSelector.NONE);
+        assertThat(sent(1).prefetched()).containsExactly(Map.of(PointId.of(2), 4f));
+        assertThat(result.plans()).hasSize(4).first().asString().startsWith("query.prefetch[0], group 1: graph");
+    }
+
+    @Test
+    void idsAreResolvedAndExcludedUnlessTheyBelongToAnotherCollection() {
+        for (int i = 0; i < 5; i++) {
+            reply(points(hit(7, 1)), points());
+        }
+        PointId id = PointId.of(7);
+        Vector vector = Vector.dense(7);
+        query(QueryRequest.discover(id, new Query.Pair(vector, id)));
+        assertThat(sent(1).request())
+                .isEqualTo(QueryRequest.discover(vector, new Query.Pair(vector, vector))
+                        .where(Filter.not(Filter.hasId(7))));
+        query(QueryRequest.recommend(List.of(id), List.of()).lookupFrom(new LookupFrom("other", null)));
+        assertThat(sent(3).request()).isEqualTo(QueryRequest.recommend(List.of(vector), List.of()));
+        assertThatThrownBy(() -> query(nearest(PointId.of(8)))).hasMessageContaining("No point with id 8");
+    }
+
+    @Test
+    void statisticsAreAddedUpAndSentBack() {
+        reply(new StageResult.Statistics(5, List.of(1L)), new StageResult.Statistics(6, List.of(2L)));
+        reply(points(hit(1, 1)), points());
+        assertThat(query(QueryRequest.text("a"))).isEqualTo("1:1.00");
+        assertThat(sent(1).statistics()).isEqualTo(new StageResult.Statistics(11, List.of(3L)));
+        reply(points(hit(1, 1)), new StageResult.Statistics(6, List.of(2L)));
+        assertThatThrownBy(() -> query(QueryRequest.text("a"))).hasMessageContaining("redefined");
+    }
+
+    @Test
+    void mmrKeepsTheOriginalScores() {
+        reply(points(hit(9, 9), hit(1, 1)), points(hit(8, 8)));
+        assertThat(query(nearest(1).mmr(0.5f, 3).limit(2))).isEqualTo("9:9.00 1:1.00");
+        assertThat(sent(0).request()).isEqualTo(nearest(1).limit(3).withVectors(VectorSelector.of("")));
+    }
+
+    @Test
+    void scrollContinuesWhereAGroupCutItsPageShort() {
+        reply(
+                new StageResult.Points(List.of(hit(1, 1)), Metric.DOT, PointId.of(3), PLAN),
+                points(hit(2, 1), hit(4, 1)));
+        reply(points(hit(3, 1)), points(hit(4, 1)));
+        assertThat(coordinator.scroll(ScrollRequest.all())).extracting(Hit::id).isEqualTo(PointId.list(1, 2, 3, 4));
+        assertThat(sent(1).from()).isEqualTo(PointId.of(3));
+    }
+
+    @Test
+    void facetCountsAValueOnlyOnceEveryGroupHasReportedIt() {
+        StageResult second = new StageResult.Facet(List.of(new FacetCount("b", 2), new FacetCount("c", 3)), false);
+        reply(new StageResult.Facet(List.of(new FacetCount("a", 3)), true), second);
+        reply(new StageResult.Facet(List.of(new FacetCount("b", 2)), false), second);
+        assertThat(coordinator.facet(FacetRequest.of("k").limit(2)))
+                .containsExactly(new FacetCount("b", 4), new FacetCount("a", 3));
+    }
+
+    @Test
+    void groupsAreDiscoveredFilledAndLookedUp() {
+        reply(points(hit(1, 9, "a"), hit(2, 8, "a"), hit(3, 7, "a")), points(hit(4, 6, 40L)));
+        reply(points(hit(5, 1, 40L)), points(hit(4, 6, 40L)));
+        reply(points(hit(40, 1)), points());
+        List<HitGroup> groups = coordinator.groups(
+                nearest(1).limit(2).groupBy("k").groupSize(2).lookup(GroupsRequest.Lookup.in("other")));
+        assertThat(groups)
+                .extracting(
+                        HitGroup::key,
+                        group -> group.hits().stream().map(Hit::id).toList(),
+                        group -> group.lookup() != null)
+                .containsExactly(tuple("a", PointId.list(1, 2), false), tuple(40L, PointId.list(4, 5), true));
+        assertThat(sent(1).request().filter()).isEqualTo(Filter.field("k").eq(40));
+    }
+
+    @Test
+    void matrixSearchesWithinTheSampleAndSplitsAnOversizedBatch() {
+        maxStages = 1;
+        reply(points(hit(3, 1)), points(hit(2, 1)));
+        reply(points(hit(3, 6)), points());
+        reply(points(), points(hit(2, 6)));
+        assertThat(coordinator.matrix(MatrixRequest.of(2, 1)).pairs())
+                .containsExactly(
+                        new DistanceMatrix.Pair(PointId.of(2), PointId.of(3), 6),
+                        new DistanceMatrix.Pair(PointId.of(3), PointId.of(2), 6));
+        assertThat(sent(1).prefetched().getFirst()).containsOnlyKeys(PointId.of(3));
+    }
+
+    @Test
+    void resultsOfOneCallAreLimited() {
+        StageHit large = new StageHit(PointId.of(1), 1, 1, null, new byte[1 << 20], Map.of(), List.of());
+        for (int i = 0; i < 300; i++) {
+            reply(points(large), points());
+        }
+        assertThatThrownBy(() -> coordinator.query(Collections.nCopies(300, nearest(1))))
+                .hasMessageContainingAll("268435456", "lower the limit");
+    }
+}
