@@ -135,6 +135,24 @@ public record ClientConfig(
         return builder().endpoints(List.of(endpoints)).build();
     }
 
+    /** Returns a builder that starts with these settings. */
+    public Builder toBuilder() {
+        Builder builder = new Builder().endpoints(endpoints);
+        builder.clientId = clientId;
+        builder.firstSequence = firstSequence;
+        builder.aeronDirectory = aeronDirectory;
+        builder.tlsCa = tlsCa;
+        builder.requestTimeout = requestTimeout;
+        builder.connectTimeout = connectTimeout;
+        builder.attemptTimeout = attemptTimeout;
+        builder.maxInFlight = maxInFlight;
+        builder.bulkLoad = bulkLoad;
+        builder.pinned = pinned;
+        builder.idleStrategy = idleStrategy;
+        builder.credentials = credentials;
+        return builder;
+    }
+
     /** Builds a {@link ClientConfig}. Settings are validated by {@link #build}. Not thread-safe. */
     public static final class Builder {
         private final List<String> endpoints = new ArrayList<>();

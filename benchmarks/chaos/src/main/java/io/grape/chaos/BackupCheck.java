@@ -1,9 +1,9 @@
 package io.grape.chaos;
 
+import io.grape.backup.Backup;
+import io.grape.backup.BackupInfo;
 import io.grape.backup.BackupRepository;
-import io.grape.backup.BackupWriter;
-import io.grape.backup.Manifest;
-import io.grape.backup.Restorer;
+import io.grape.backup.Restore;
 import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.GrapeClient;
@@ -96,9 +96,12 @@ final class BackupCheck implements Runnable {
         points.forEach(point -> acknowledged.put(point.id(), (float) writes));
         writes++;
         try (BackupRepository repository = BackupRepository.open(directory.toString(), null)) {
-            Manifest manifest = BackupWriter.create(client, repository, false);
+            BackupInfo backup = Backup.to(repository).run(client);
             repository.prune(1, false);
-            new Restorer(client, repository, true).restore(List.of(manifest.select(SOURCE, RESTORED)));
+            Restore.of(repository, backup.id())
+                    .collection(SOURCE, RESTORED)
+                    .overwrite(true)
+                    .run(client);
         }
         Map<PointId, Float> restored = new HashMap<>();
         client.on(RESTORED)

@@ -6,19 +6,12 @@ import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.harness.ProcStat;
 import io.grape.benchmarks.report.Report;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.client.ClientConfig;
-import io.grape.ingest.IngestProgress;
+import io.grape.ingest.Import;
 import io.grape.ingest.IngestResult;
-import io.grape.ingest.IngestRun;
-import io.grape.ingest.IngestSettings;
-import io.grape.ingest.format.Inputs;
-import io.grape.ingest.format.ReadOptions;
 import io.grape.model.schema.Metric;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -96,29 +89,13 @@ public final class IngestBenchmark extends ClusterBenchmark {
     }
 
     private IngestResult importFile(LocalCluster cluster, Path file) throws IOException {
-        IngestSettings ingestSettings = new IngestSettings(
-                inFlight,
-                Double.POSITIVE_INFINITY,
-                null,
-                TIMEOUT,
-                Duration.ofSeconds(1),
-                file.resolveSibling(COLLECTION + ".state"),
-                file.resolveSibling(COLLECTION + ".rejects"));
-        IngestRun.Request request = new IngestRun.Request(
-                Inputs.inspect(List.of(file), ReadOptions.DEFAULTS),
-                COLLECTION,
-                true,
-                Metric.EUCLIDEAN,
-                1024,
-                IngestRun.Resume.NEVER);
-        IngestProgress noProgress = new IngestProgress(new PrintWriter(Writer.nullWriter()), false, System.nanoTime());
-        return new IngestRun(
-                        () -> ClientConfig.builder()
-                                .endpoints(cluster.endpoints())
-                                .connectTimeout(TIMEOUT),
-                        request,
-                        ingestSettings)
-                .run(noProgress);
+        return Import.into(COLLECTION)
+                .create(true)
+                .metric(Metric.EUCLIDEAN)
+                .inFlight(inFlight)
+                .stallTimeout(TIMEOUT)
+                .resume(Import.Resume.NEVER)
+                .run(cluster.clientConfig().connectTimeout(TIMEOUT).build(), file);
     }
 
     private Path writeFile(Path file) throws IOException {

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.snapshotinstall;
 
+import io.grape.backup.Backup;
 import io.grape.backup.BackupRepository;
-import io.grape.backup.BackupWriter;
 import io.grape.benchmarks.harness.BackgroundTask;
 import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.BenchCollection;
@@ -197,7 +197,7 @@ public final class SnapshotInstallBenchmark extends ClusterBenchmark {
         try (BackupRepository repository = BackupRepository.open(target.toString(), null);
                 GrapeClient reader =
                         GrapeClient.connect(cluster.processes().clientConfig().build())) {
-            BackupWriter.create(reader, repository, true);
+            Backup.to(repository).full(true).run(reader);
         }
     }
 

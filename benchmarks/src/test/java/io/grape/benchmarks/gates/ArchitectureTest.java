@@ -96,6 +96,22 @@ class ArchitectureTest {
     }
 
     @Test
+    void librariesLeaveTheConsoleAndTheProcessToTheirCaller() {
+        ArchRuleDefinition.noClasses()
+                .that()
+                .resideInAnyPackage("io.grape.mapping..", "io.grape.ingest..", "io.grape.backup..")
+                .should()
+                .accessField(System.class, "out")
+                .orShould()
+                .accessField(System.class, "err")
+                .orShould()
+                .accessField(System.class, "in")
+                .orShould()
+                .callMethod(System.class, "exit", int.class)
+                .check(classes);
+    }
+
+    @Test
     void consensusCoreIsPure() {
         PURE_CORE.check(classes);
     }

@@ -14,7 +14,7 @@ final class ArgumentException extends RuntimeException {
         super(message);
     }
 
-    private ArgumentException(String message, Throwable cause) {
+    ArgumentException(String message, Throwable cause) {
         super(message, cause);
     }
 

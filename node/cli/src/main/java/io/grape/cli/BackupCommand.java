@@ -1,21 +1,16 @@
 package io.grape.cli;
 
+import io.grape.backup.Backup;
+import io.grape.backup.BackupInfo;
 import io.grape.backup.BackupRepository;
-import io.grape.backup.BackupWriter;
-import io.grape.backup.Manifest;
-import io.grape.backup.Restorer;
+import io.grape.backup.BackupStatus;
+import io.grape.backup.BackupStatus.State;
+import io.grape.backup.Restore;
 import io.grape.client.GrapeClient;
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.json.Trees;
 import java.net.URI;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -64,43 +59,6 @@ final class BackupCommand implements Runnable {
         }
     }
 
-    /** The output for one backup. It does not retain the manifest, whose size grows with the data. */
-    private record Report(String id, ObjectNode json, String line) {
-        static Report of(Manifest manifest, String state) {
-            Report report = of(
-                    manifest.id(),
-                    state,
-                    String.format(
-                            Locale.ROOT,
-                            "%s, %,d bytes (%,d added), cluster %s",
-                            summarize(manifest.collections()),
-                            manifest.bytes(),
-                            manifest.addedBytes(),
-                            manifest.clusterUid()));
-            report.json
-                    .put("cluster", manifest.clusterUid())
-                    .put("points", manifest.points())
-                    .put("bytes", manifest.bytes())
-                    .put("addedBytes", manifest.addedBytes())
-                    .set("collections", collectionsJson(manifest.collections()));
-            return report;
-        }
-
-        private static Report of(String id, String state, String details) {
-            return new Report(id, Trees.object().put("id", id).put("state", state), id + "  " + state + "  " + details);
-        }
-
-        static Report ofProblem(String id, String state, String problem) {
-            Report report = of(id, state, problem);
-            report.json.put("problem", problem);
-            return report;
-        }
-
-        boolean hasProblem() {
-            return json.has("problem");
-        }
-    }
-
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: create, list, verify, prune or restore");
@@ -119,17 +77,16 @@ final class BackupCommand implements Runnable {
             @Option(names = "--full", description = "Share no data with earlier backups") boolean isFull) {
         try (BackupRepository repository = location.open();
                 GrapeClient client = options.connect()) {
-            Manifest manifest = BackupWriter.create(client, repository, isFull);
-            Report report = Report.of(manifest, "complete");
-            new ResultPrinter(spec, output).print(report::json, () -> Stream.of(report.line()));
+            BackupInfo info = Backup.to(repository).full(isFull).run(client);
+            BackupStatus status = new BackupStatus(info.id(), State.COMPLETE, info, "");
+            new ResultPrinter(spec, output).print(() -> json(status), () -> Stream.of(line(status)));
         }
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Lists the backups, oldest first.")
     void list(@Mixin Location location, @Mixin OutputOptions output) {
         try (BackupRepository repository = location.open()) {
-            repository.requireExists();
-            print(output, repository, inspect(repository, repository.list().complete(), "complete", _ -> {}));
+            print(output, repository.list());
         }
     }
 
@@ -143,11 +100,10 @@ final class BackupCommand implements Runnable {
                     @Nullable
                     String id) {
         try (BackupRepository repository = location.open()) {
-            Set<Manifest.Range> verified = new HashSet<>();
-            List<Report> reports = inspect(
-                    repository, repository.select(id), "verified", manifest -> repository.verify(manifest, verified));
-            print(output, repository, reports);
-            return reports.stream().noneMatch(Report::hasProblem) ? ExitCode.OK : ExitCode.CHECK_FAILED;
+            List<BackupStatus> backups = repository.verify(id);
+            print(output, backups);
+            boolean isCorrupt = backups.stream().anyMatch(backup -> backup.state() == State.CORRUPT);
+            return isCorrupt ? ExitCode.CHECK_FAILED : ExitCode.OK;
         }
     }
 
@@ -223,67 +179,68 @@ final class BackupCommand implements Runnable {
                     boolean mayOverwrite) {
         location.rules().requires("--as", "--collection");
         try (BackupRepository repository = location.open()) {
-            Manifest manifest = id == null
-                    ? repository.latest()
-                    : repository.manifest(repository.select(id).getLast());
-            List<Manifest.Entry> entries =
-                    collection == null ? manifest.collections() : List.of(manifest.select(collection, newName));
+            Restore restore = id == null ? Restore.latest(repository) : Restore.of(repository, id);
+            if (collection != null) {
+                restore.collection(collection, newName);
+            }
+            BackupInfo info;
             try (GrapeClient client = options.connect()) {
-                new Restorer(client, repository, mayOverwrite).restore(entries);
+                info = restore.overwrite(mayOverwrite).run(client);
             }
             new ResultPrinter(spec, output)
                     .print(
-                            () -> Trees.object().put("id", manifest.id()).set("collections", collectionsJson(entries)),
-                            () -> Stream.of("Restored " + summarize(entries) + " from backup " + manifest.id()));
+                            () -> Trees.object().put("id", info.id()).set("collections", collectionsJson(info)),
+                            () -> Stream.of("Restored " + summarize(info) + " from backup " + info.id()));
         }
     }
 
-    private static List<Report> inspect(
-            BackupRepository repository, List<String> ids, String state, Consumer<Manifest> check) {
-        List<Report> reports = new ArrayList<>();
-        for (String id : ids) {
-            try {
-                Manifest manifest = repository.manifest(id);
-                check.accept(manifest);
-                reports.add(Report.of(manifest, state));
-            } catch (GrapeException failure) {
-                if (failure.code() != ErrorCode.DATA_CORRUPT) {
-                    throw failure;
-                }
-                reports.add(Report.ofProblem(id, "corrupt", String.valueOf(failure.getMessage())));
-            }
-        }
-        return reports;
-    }
-
-    private void print(OutputOptions output, BackupRepository repository, List<Report> complete) {
-        List<Report> all = new ArrayList<>(complete);
-        repository
-                .list()
-                .incomplete()
-                .forEach(id ->
-                        all.add(Report.ofProblem(id, "incomplete", "running or interrupted; cannot be restored")));
-        all.sort(Comparator.comparing(Report::id));
+    private void print(OutputOptions output, List<BackupStatus> backups) {
+        List<String> lines = backups.stream().map(BackupCommand::line).toList();
         new ResultPrinter(spec, output)
                 .print(
-                        () -> Trees.array(all, Report::json),
-                        () -> all.isEmpty()
-                                ? Stream.of("No backups")
-                                : all.stream().map(Report::line));
+                        () -> Trees.array(backups, BackupCommand::json),
+                        () -> lines.isEmpty() ? Stream.of("No backups") : lines.stream());
     }
 
-    private static JsonNode collectionsJson(List<Manifest.Entry> entries) {
+    private static String line(BackupStatus backup) {
+        BackupInfo info = backup.info();
+        String details = info == null
+                ? backup.problem()
+                : String.format(
+                        Locale.ROOT,
+                        "%s, %,d bytes (%,d added), cluster %s",
+                        summarize(info),
+                        info.bytes(),
+                        info.addedBytes(),
+                        info.clusterUid());
+        return backup.id() + "  " + state(backup) + "  " + details;
+    }
+
+    private static JsonNode json(BackupStatus backup) {
+        BackupInfo info = backup.info();
+        ObjectNode json = Trees.object().put("id", backup.id()).put("state", state(backup));
+        if (info == null) {
+            return json.put("problem", backup.problem());
+        }
+        return json.put("cluster", info.clusterUid())
+                .put("points", info.points())
+                .put("bytes", info.bytes())
+                .put("addedBytes", info.addedBytes())
+                .set("collections", collectionsJson(info));
+    }
+
+    private static String state(BackupStatus backup) {
+        return backup.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static JsonNode collectionsJson(BackupInfo info) {
         return Trees.array(
-                entries,
-                entry -> Trees.object().put("name", entry.definition().name()).put("points", entry.points()));
+                info.collections().entrySet(),
+                entry -> Trees.object().put("name", entry.getKey()).put("points", entry.getValue()));
     }
 
-    private static String summarize(List<Manifest.Entry> entries) {
-        return String.format(
-                Locale.ROOT,
-                "%d collection%s, %,d points",
-                entries.size(),
-                entries.size() == 1 ? "" : "s",
-                entries.stream().mapToLong(Manifest.Entry::points).sum());
+    private static String summarize(BackupInfo info) {
+        int count = info.collections().size();
+        return String.format(Locale.ROOT, "%d collection%s, %,d points", count, count == 1 ? "" : "s", info.points());
     }
 }

@@ -3,26 +3,16 @@ package io.grape.cli;
 import com.github.luben.zstd.ZstdOutputStream;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.ingest.IngestProgress;
 import io.grape.ingest.format.ExportFile;
 import io.grape.model.filter.Filter;
+import io.grape.codecs.GrapeException;
+import io.grape.ingest.Export;
 import io.grape.model.json.Trees;
-import io.grape.model.query.Hit;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,29 +60,16 @@ final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
-        if (!name.matches(".*\\.(parquet|(jsonl|ndjson)(\\.gz|\\.zst)?)")) {
-            throw new ArgumentException(
-                    "cannot export to '" + file + "'; use the extension .parquet, .jsonl, .jsonl.gz or .jsonl.zst");
+        Export export;
+        try {
+            export = Export.to(file);
+        } catch (GrapeException unsupported) {
+            throw new ArgumentException(String.valueOf(unsupported.getMessage()), unsupported);
         }
-        Filter condition = filter.parse();
-        // A failed export must not leave a file that looks complete.
-        Path partial = file.resolveSibling(
-                "." + file.getFileName() + "." + ProcessHandle.current().pid());
-        partial.toFile().deleteOnExit();
+        export.where(filter.parse())
+                .listener(new ProgressLine(spec.commandLine().getErr(), false, System.nanoTime()));
         try (GrapeClient client = options.connect()) {
-            CollectionInfo info = client.collection(collection);
-            IngestProgress progress = new IngestProgress(spec.commandLine().getErr(), false, System.nanoTime());
-            int groups = client.shards().table().groups().size();
-            long total = client.on(info).count(condition).points();
-            Iterable<Hit> points = () -> new ExportCursor(client.on(info), condition, groups, total, progress);
-            long count = name.endsWith(".parquet")
-                    ? ExportFile.writeParquet(partial, info.schema(), points)
-                    : ExportFile.writeJsonLines(writer(partial, name), info.schema(), points);
-            try (FileChannel written = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            long count = export.run(client, collection);
             new ResultPrinter(spec, output)
                     .print(
                             () -> Trees.object()
@@ -101,18 +78,7 @@ final class ExportCommand implements Callable<Integer> {
                                     .put("points", count),
                             () -> Stream.of(String.format(
                                     Locale.ROOT, "Exported %,d points from '%s' to %s", count, collection, file)));
-        } finally {
-            Files.deleteIfExists(partial);
         }
         return ExitCode.OK;
-    }
-
-    private static Writer writer(Path path, String name) throws IOException {
-        OutputStream out = new BufferedOutputStream(Files.newOutputStream(path), 1 << 16);
-        return new OutputStreamWriter(
-                name.endsWith(".gz")
-                        ? new GZIPOutputStream(out)
-                        : name.endsWith(".zst") ? new ZstdOutputStream(out) : out,
-                StandardCharsets.UTF_8);
     }
 }

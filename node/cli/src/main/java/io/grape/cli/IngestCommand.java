@@ -1,24 +1,20 @@
 package io.grape.cli;
 
+import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.ingest.IndexingWait;
-import io.grape.ingest.IngestProgress;
+import io.grape.ingest.Import;
+import io.grape.ingest.ImportFiles;
 import io.grape.ingest.IngestResult;
-import io.grape.ingest.IngestRun;
-import io.grape.ingest.IngestSettings;
 import io.grape.ingest.format.InputFormat;
-import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.mapping.MappingOptions;
 import io.grape.model.ModelException;
 import io.grape.model.schema.Metric;
-import io.grape.model.schema.Names;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,8 +36,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /** {@code grape ingest}: imports vectors from a file into a collection. Exits with 1 if any row was rejected. */
 @Command(
@@ -61,8 +55,6 @@ import tools.jackson.core.json.JsonFactory;
             "  grape ingest words.npy --collection words --resume --max-search-p99 2ms"
         })
 final class IngestCommand implements Callable<Integer> {
-    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
-
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
@@ -193,7 +185,7 @@ final class IngestCommand implements Callable<Integer> {
                 names = "--max-rate",
                 paramLabel = "POINTS",
                 description = "Maximum points per second. Default: no limit")
-        private @Nullable Double maxRate;
+        private double maxRate = Double.POSITIVE_INFINITY;
 
         @Option(
                 names = "--max-search-p99",
@@ -262,15 +254,9 @@ final class IngestCommand implements Callable<Integer> {
                 .excludes("--bulk", "--max-search-p99", "--dry-run")
                 .notNegative("--first-id")
                 .positive("--stall-timeout");
-        if (!dryRun) {
-            checkDestination();
-        }
-        try (IngestFiles local = new IngestFiles()) {
-            for (Path file : files) {
-                local.add(file);
-            }
-            Inputs inputs = Inputs.inspect(local.paths(), input.toReadOptions());
-            if (dryRun) {
+        Import prepared = dryRun ? null : prepare();
+        try (ImportFiles inputs = ImportFiles.open(files, input.toReadOptions(), System.in)) {
+            if (prepared == null) {
                 IngestPreview.print(inputs, spec.commandLine().getOut(), runOptions.json);
                 return ExitCode.OK;
             }
@@ -279,17 +265,17 @@ final class IngestCommand implements Callable<Integer> {
                     : spec.commandLine().getOut();
             inputs.describe().forEach(log::println);
             log.flush();
-            return ingest(inputs, local);
+            return ingest(prepared, inputs);
         }
     }
 
-    private void checkDestination() {
+    private Import prepare() {
         if (collection.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "Missing required option: '--collection=<collection>'");
         }
-        // The name becomes part of file names before the server can validate it.
+        Import prepared;
         try {
-            Names.checkCollection(collection);
+            prepared = Import.into(collection);
         } catch (ModelException invalid) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -300,48 +286,49 @@ final class IngestCommand implements Callable<Integer> {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive; remove one");
         }
+        if (runOptions.resume || runOptions.restart) {
+            prepared.resume(runOptions.resume ? Import.Resume.REQUIRED : Import.Resume.NEVER);
+        }
+        return prepared.create(create)
+                .metric(metric)
+                .batch(throughput.batch)
+                .inFlight(throughput.inFlight)
+                .maxRate(throughput.maxRate)
+                .maxSearchP99(throughput.maxSearchP99)
+                .stallTimeout(Duration.ofSeconds(throughput.stallTimeoutSeconds))
+                .stateFile(runOptions.state)
+                .rejectsFile(runOptions.rejects);
     }
 
-    private int ingest(Inputs inputs, IngestFiles local) throws IOException {
-        IngestSettings settings = new IngestSettings(
-                throughput.inFlight,
-                throughput.maxRate == null ? Double.POSITIVE_INFINITY : throughput.maxRate,
-                throughput.maxSearchP99,
-                Duration.ofSeconds(throughput.stallTimeoutSeconds),
-                CHECKPOINT_INTERVAL,
-                runOptions.state != null ? runOptions.state : local.stateFile(inputs, "." + collection + ".ingest"),
-                runOptions.rejects != null
-                        ? runOptions.rejects
-                        : local.stateFile(inputs, "." + collection + ".rejects.jsonl"));
-        IngestRun.Request request = new IngestRun.Request(
-                inputs,
-                collection,
-                create,
-                metric,
-                throughput.batch,
-                runOptions.resume
-                        ? IngestRun.Resume.REQUIRED
-                        : runOptions.restart ? IngestRun.Resume.NEVER : IngestRun.Resume.IF_PRESENT);
-        IngestProgress progress = new IngestProgress(
-                spec.commandLine().getErr(),
-                Optional.ofNullable(System.console())
-                        .filter(Console::isTerminal)
-                        .isPresent(),
-                System.nanoTime());
-        IngestResult result =
-                new IngestRun(() -> options.config().bulkLoad(throughput.bulk), request, settings).run(progress);
+    private int ingest(Import prepared, ImportFiles inputs) throws IOException {
+        boolean isTerminal = Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .isPresent();
+        ProgressLine progress = new ProgressLine(spec.commandLine().getErr(), isTerminal, System.nanoTime());
+        ClientConfig config = options.config().bulkLoad(throughput.bulk).build();
+        IngestResult result;
+        try {
+            result = prepared.listener(progress).run(config, inputs);
+        } finally {
+            progress.finish();
+        }
         PrintWriter out = spec.commandLine().getOut();
-        out.println(runOptions.json ? formatJson(result, settings) : formatText(result, settings));
-        out.flush();
+        if (runOptions.json) {
+            OutputOptions.print(out, json -> writeJson(result, json));
+        } else {
+            out.println(formatText(result));
+            out.flush();
+        }
         if (throughput.bulk) {
-            try (GrapeClient client = GrapeClient.connect(options.config().build())) {
-                new IndexingWait(client.on(collection)::describe, progress).run(settings.stallTimeout());
+            try (GrapeClient client = options.connect()) {
+                new IndexingWait(client.on(collection)::describe, progress)
+                        .run(Duration.ofSeconds(throughput.stallTimeoutSeconds));
             }
         }
         return result.rejected() == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private String formatText(IngestResult result, IngestSettings settings) {
+    private String formatText(IngestResult result) {
         StringBuilder text = new StringBuilder(200);
         text.append(String.format(
                 Locale.ROOT,
@@ -367,36 +354,32 @@ final class IngestCommand implements Callable<Integer> {
         }
         if (result.rejected() > 0) {
             text.append(String.format(
-                    Locale.ROOT, "%nRejected %,d rows; see %s for details", result.rejected(), settings.rejects()));
+                    Locale.ROOT, "%nRejected %,d rows; see %s for details", result.rejected(), result.rejectsFile()));
         }
         return text.toString();
     }
 
-    private String formatJson(IngestResult result, IngestSettings settings) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
-            json.writeStartObject();
-            json.writeStringProperty("file", files.getFirst().toString());
-            json.writeStringProperty("collection", collection);
-            json.writeNumberProperty("rows", result.rows());
-            json.writeNumberProperty("points", result.points());
-            json.writeNumberProperty("rejected", result.rejected());
-            if (result.rejected() > 0) {
-                json.writeStringProperty("rejects", settings.rejects().toString());
-            }
-            json.writeNumberProperty("inserted", result.inserted());
-            json.writeNumberProperty("replaced", result.replaced());
-            json.writeNumberProperty("batches", result.batches());
-            json.writeNumberProperty("duplicates", result.duplicates());
-            json.writeNumberProperty("resumedFromRow", result.resumedFromRow());
-            json.writeNumberProperty("runPoints", result.runPoints());
-            json.writeNumberProperty("seconds", result.elapsedNs() / 1e9);
-            json.writeNumberProperty("pointsPerSecond", result.pointsPerSecond());
-            if (result.lastP99Ns() > 0) {
-                json.writeNumberProperty("searchP99Ms", result.lastP99Ns() / 1e6);
-            }
-            json.writeEndObject();
+    private void writeJson(IngestResult result, JsonGenerator json) {
+        json.writeStartObject();
+        json.writeStringProperty("file", files.getFirst().toString());
+        json.writeStringProperty("collection", collection);
+        json.writeNumberProperty("rows", result.rows());
+        json.writeNumberProperty("points", result.points());
+        json.writeNumberProperty("rejected", result.rejected());
+        if (result.rejected() > 0) {
+            json.writeStringProperty("rejects", result.rejectsFile().toString());
         }
-        return text.toString();
+        json.writeNumberProperty("inserted", result.inserted());
+        json.writeNumberProperty("replaced", result.replaced());
+        json.writeNumberProperty("batches", result.batches());
+        json.writeNumberProperty("duplicates", result.duplicates());
+        json.writeNumberProperty("resumedFromRow", result.resumedFromRow());
+        json.writeNumberProperty("runPoints", result.runPoints());
+        json.writeNumberProperty("seconds", result.elapsedNs() / 1e9);
+        json.writeNumberProperty("pointsPerSecond", result.pointsPerSecond());
+        if (result.lastP99Ns() > 0) {
+            json.writeNumberProperty("searchP99Ms", result.lastP99Ns() / 1e6);
+        }
+        json.writeEndObject();
     }
 }

@@ -1,16 +1,11 @@
 package io.grape.cli;
 
-import io.grape.ingest.format.InputRow;
-import io.grape.ingest.format.Inputs;
-import io.grape.ingest.format.RowSource;
-import io.grape.model.ModelException;
+import io.grape.ingest.ImportFiles;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the result of {@code grape ingest --dry-run}. */
@@ -20,15 +15,9 @@ final class IngestPreview {
 
     private IngestPreview() {}
 
-    static void print(Inputs inputs, PrintWriter out, boolean asJson) throws IOException {
-        List<JsonNode> sample = new ArrayList<>();
-        try (RowSource rows =
-                inputs.open(Objects.requireNonNullElse(inputs.options().firstId(), 0L))) {
-            // An encoded point refers to the vector buffer of its row, so rows cannot be reused.
-            for (InputRow row = new InputRow(); sample.size() < ROWS && rows.next(row); row = new InputRow()) {
-                sample.add(encode(row));
-            }
-        }
+    static void print(ImportFiles inputs, PrintWriter out, boolean asJson) throws IOException {
+        List<JsonNode> sample =
+                inputs.sample(ROWS).stream().map(IngestPreview::encode).toList();
         if (asJson) {
             out.println(Trees.toJson(Trees.object("mapping", Trees.array(inputs.describe(), Trees::scalar))
                     .set("sample", Trees.array(sample, point -> point))));
@@ -47,14 +36,10 @@ final class IngestPreview {
         out.flush();
     }
 
-    private static JsonNode encode(InputRow row) {
-        try {
-            return row.isValid()
-                    ? PointCodec.encodePoint(row.point())
-                    : Trees.object().put("rejected", row.reason());
-        } catch (ModelException invalid) {
-            return Trees.object().put("rejected", invalid.getMessage());
-        }
+    private static JsonNode encode(ImportFiles.SampleRow row) {
+        return row.point() == null
+                ? Trees.object().put("rejected", row.rejection())
+                : PointCodec.encodePoint(row.point());
     }
 
     private static String abbreviate(String text) {

@@ -1,8 +1,7 @@
 package io.grape.cli;
 
 import io.grape.codecs.GrapeException;
-import io.grape.ingest.format.RowSource;
-import io.grape.mapping.Ids;
+import io.grape.ingest.Import;
 import io.grape.mapping.MappingException;
 import io.grape.model.PointId;
 import picocli.CommandLine.ITypeConverter;
@@ -13,7 +12,7 @@ final class PointIdConverter implements ITypeConverter<PointId> {
     @Override
     public PointId convert(String text) {
         try {
-            return RowSource.pointId(Ids.of(text));
+            return Import.pointId(text);
         } catch (GrapeException | MappingException ex) {
             throw new TypeConversionException(ex.getMessage());
         }

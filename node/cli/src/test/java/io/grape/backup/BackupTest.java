@@ -202,13 +202,12 @@ class BackupTest {
         assertThat(repository().latest().id()).isEqualTo(old.id());
         Manifest empty;
         try (EmbeddedGrape other = EmbeddedGrape.start(data)) {
-            empty = BackupWriter.create(other.client(), repository(), false);
+            empty = backUp(other.client(), false);
         }
         try (EmbeddedGrape restarted = EmbeddedGrape.start(data)) {
-            assertThat(BackupWriter.create(restarted.client(), repository(), false)
-                            .clusterUid())
+            assertThat(backUp(restarted.client(), false).clusterUid())
                     .isEqualTo(empty.clusterUid())
-                    .isNotIn(old.clusterUid(), Manifest.UNKNOWN_CLUSTER);
+                    .isNotIn(old.clusterUid(), BackupInfo.UNKNOWN_CLUSTER);
         }
 
         assertThat(repository().prune(1, false).deleted()).contains(empty.id()).doesNotContain(old.id(), unidentified);
@@ -238,7 +237,7 @@ class BackupTest {
             migrate(0);
             points.update(Update.upsert(before));
         }));
-        new Restorer(client, onFirstChunk(() -> migrate(1)), false).restore(List.of(manifest.select("points", "copy")));
+        restorer(onFirstChunk(() -> migrate(1)), false).restore(List.of(manifest.select("points", "copy")));
         assertThat(contents("copy")).isEqualTo(before);
     }
 
@@ -270,10 +269,10 @@ class BackupTest {
                         .contains("may still be running"))),
                 "points");
 
-        List<String> kept = List.of(repository().list().complete().getLast());
+        List<String> kept = List.of(repository().listing().complete().getLast());
         assertThatThrownBy(() -> backUp(onFirstChunk(() -> repository().prune(1, true))))
                 .hasMessageContaining("was pruned");
-        assertThat(repository().list()).isEqualTo(new BackupRepository.Listing(kept, List.of()));
+        assertThat(repository().listing()).isEqualTo(new BackupRepository.Listing(kept, List.of()));
         cli(ExitCode.OK, "verify", directory);
     }
 
@@ -301,8 +300,7 @@ class BackupTest {
                 .contains("--overwrite");
         assertThat(cli(ExitCode.REJECTED, "restore", directory, "--collection", "pints"))
                 .contains("[points]");
-        assertThatThrownBy(() ->
-                        new Restorer(client, onFirstChunk(BackupTest::crash), true).restore(manifest.collections()))
+        assertThatThrownBy(() -> restorer(onFirstChunk(BackupTest::crash), true).restore(manifest.collections()))
                 .hasMessage("crash");
         assertThat(client.listCollections()).hasSize(2);
         assertThat(backUp().points()).isEqualTo(600);
@@ -322,7 +320,7 @@ class BackupTest {
         };
         switchAlias.run();
         assertThatThrownBy(() -> backUp(onEachChunk(switchAlias))).hasMessageContaining("'current'");
-        assertThat(repository().list().complete()).isEmpty();
+        assertThat(repository().listing().complete()).isEmpty();
     }
 
     @Test
@@ -335,7 +333,7 @@ class BackupTest {
                 .filter(collection -> Restorer.isStagingName(collection.name()))
                 .skip(1)
                 .forEach(collection -> fill(collection.name(), 1, 2)));
-        assertThatThrownBy(() -> new Restorer(client, disturbed, true).restore(manifest.collections()))
+        assertThatThrownBy(() -> restorer(disturbed, true).restore(manifest.collections()))
                 .hasMessageContaining("has 2 points, but the backup of 'second' has 1");
         assertThat(client.listCollections()).extracting(CollectionInfo::points).containsExactly(2L, 1L);
     }
@@ -347,7 +345,7 @@ class BackupTest {
         client.updateAliases(AliasAction.create("current", "points"));
         Position start =
                 new Position(0, client.admin().status().groups().getFirst().commitIndex() + 1);
-        new Restorer(client, repository(), true).restore(manifest.collections());
+        restorer(repository(), true).restore(manifest.collections());
         List<Change> steps = new ArrayList<>();
         ChangeFeed feed = client.changes(start);
         Wait.until("the drop", () -> {
@@ -361,7 +359,7 @@ class BackupTest {
         // The state after the first rename.
         fill("points", 1, 2).rename(steps.get(1).name());
         assertThat(backUp().points()).isEqualTo(2);
-        new Restorer(client, repository(), true).restore(manifest.collections());
+        restorer(repository(), true).restore(manifest.collections());
         assertThat(client.listCollections()).hasSize(1);
         assertThat(contents("current")).hasSize(1);
     }
@@ -370,13 +368,9 @@ class BackupTest {
     void corruptChunkIsNeitherSharedNorKeptInPlaceOfAnIntactBackup() throws IOException {
         fill("points", 0, 20);
         backUp();
-        flipBit(BackupWriter.create(client, repository(), true)
-                .chunks()
-                .toList()
-                .getFirst()
-                .key());
+        flipBit(backUp(client, true).chunks().toList().getFirst().key());
         assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 1)).contains("corrupt");
-        assertThat(repository().list().complete()).hasSize(2);
+        assertThat(repository().listing().complete()).hasSize(2);
         assertRestores(backUp(), "points");
     }
 
@@ -393,11 +387,8 @@ class BackupTest {
             assertThat(client.listCollections()).isEmpty();
         }
         fill("points", 0, 20);
-        Files.delete(directory.resolve(BackupWriter.create(client, repository(), true)
-                .chunks()
-                .toList()
-                .getFirst()
-                .key()));
+        Files.delete(directory.resolve(
+                backUp(client, true).chunks().toList().getFirst().key()));
         assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 1)).contains("missing");
         assertRestores(backUp(), "points");
         assertThatThrownBy(
@@ -508,8 +499,9 @@ class BackupTest {
         Files.write(directory.resolve(key), bytes);
     }
 
+    /** Like the end of the process, an error leaves no opportunity to clean up. */
     private static void crash() {
-        throw new IllegalStateException("crash");
+        throw new InternalError("crash");
     }
 
     /** Uses another client, so that the shard table of the first becomes stale. */
@@ -542,7 +534,7 @@ class BackupTest {
     }
 
     private void assertRestores(Manifest manifest, String name) {
-        new Restorer(client, repository(), false)
+        restorer(repository(), false)
                 .restore(List.of(repository().manifest(manifest.id()).select(name, "copy")));
         assertThat(contents("copy")).isNotEmpty().isEqualTo(contents(name));
     }
@@ -552,7 +544,16 @@ class BackupTest {
     }
 
     private static Manifest backUp(BackupRepository repository) {
-        return BackupWriter.create(client, repository, false, CHUNK_BYTES);
+        return BackupWriter.create(client, repository, false, CHUNK_BYTES, BackupListener.NONE);
+    }
+
+    private Manifest backUp(GrapeClient source, boolean isFull) {
+        return repository()
+                .manifest(Backup.to(repository()).full(isFull).run(source).id());
+    }
+
+    private static Restorer restorer(BackupRepository repository, boolean mayOverwrite) {
+        return new Restorer(client, repository, mayOverwrite, BackupListener.NONE);
     }
 
     private BackupRepository repository() {

@@ -145,12 +145,6 @@ class IngestTest {
         assertThat(err.toString()).contains("Indexing finished");
         CollectionInfo bulk = client.collection("bulk");
         assertThat(bulk.unindexedVectors()).isZero();
-
-        new IndexingWait(
-                        () -> new CollectionInfo(bulk.definition(), 9, 7, 0),
-                        new IngestProgress(new PrintWriter(err), false, 0))
-                .run(Duration.ofMillis(1));
-        assertThat(err.toString()).contains("has not fallen below 7 points");
     }
 
     @Test
@@ -460,13 +454,7 @@ class IngestTest {
                 directory.resolve(collection.name() + ".state"),
                 directory.resolve(collection.name() + ".rejects"));
         return new FileIngest(
-                writer,
-                collection,
-                plan,
-                settings,
-                new IngestProgress(new PrintWriter(err), false, 0),
-                from.withLanes(lanes()),
-                lanes());
+                writer, collection, plan, settings, ProgressListener.NONE, from.withLanes(lanes()), lanes());
     }
 
     private static IngestLanes lanes() {

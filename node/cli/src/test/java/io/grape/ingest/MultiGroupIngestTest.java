@@ -104,7 +104,6 @@ class MultiGroupIngestTest {
         Inputs inputs = Inputs.inspect(List.of(file), ReadOptions.DEFAULTS);
         IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20);
         IngestLanes lanes = IngestLanes.of(client.shards().table());
-        IngestProgress progress = new IngestProgress(new PrintWriter(new StringWriter()), false, 0);
         try (GrapeClient writer = GrapeClient.connect(
                 ClientConfig.builder().endpoint(endpoint).clientId(clientId).build())) {
             return new FileIngest(
@@ -112,7 +111,7 @@ class MultiGroupIngestTest {
                             collection,
                             plan,
                             settings(collection.name()),
-                            progress,
+                            ProgressListener.NONE,
                             from.withLanes(lanes),
                             lanes)
                     .run();
@@ -203,13 +202,7 @@ class MultiGroupIngestTest {
         try (GrapeClient writer = GrapeClient.connect(
                 ClientConfig.builder().endpoint(endpoint).clientId(815).build())) {
             FileIngest staleIngest = new FileIngest(
-                    writer,
-                    collection,
-                    plan,
-                    settings("moved"),
-                    new IngestProgress(new PrintWriter(new StringWriter()), false, 0),
-                    initial,
-                    staleLanes);
+                    writer, collection, plan, settings("moved"), ProgressListener.NONE, initial, staleLanes);
             assertThatThrownBy(staleIngest::run)
                     .isInstanceOfSatisfying(
                             GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.NOT_OWNER));

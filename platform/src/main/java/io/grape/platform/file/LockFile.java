@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * first: the JVM still tracks the guard's lock even after the operating system has released it.
  */
 public final class LockFile implements Closeable {
+    /** Appended to the name of a lock to name its guard file. */
+    public static final String GUARD_SUFFIX = ".guard";
+
     private final FileChannel guard;
     private final FileChannel file;
 
@@ -31,7 +34,7 @@ public final class LockFile implements Closeable {
      * @return the lock, or null if it is already held
      */
     public static @Nullable LockFile tryAcquire(Path directory, String name) throws IOException {
-        FileChannel guard = tryLock(directory.resolve(name + ".guard"));
+        FileChannel guard = tryLock(directory.resolve(name + GUARD_SUFFIX));
         if (guard == null) {
             return null;
         }

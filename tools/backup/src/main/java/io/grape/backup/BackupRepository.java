@@ -1,7 +1,8 @@
 package io.grape.backup;
 
-import io.grape.client.RowTransfer;
+import io.grape.backup.BackupStatus.State;
 import io.grape.client.bulk.EncodedRow;
+import io.grape.client.RowTransfer;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,7 +63,7 @@ public final class BackupRepository implements AutoCloseable {
      * @param complete backups that have a manifest
      * @param incomplete backups that are running or were interrupted
      */
-    public record Listing(List<String> complete, List<String> incomplete) {}
+    record Listing(List<String> complete, List<String> incomplete) {}
 
     /**
      * The outcome of {@link #prune}.
@@ -74,6 +77,11 @@ public final class BackupRepository implements AutoCloseable {
     BackupRepository(ObjectStore store, String location) {
         this.store = store;
         this.location = location;
+    }
+
+    /** Opens the repository in a directory, which need not exist yet. */
+    public static BackupRepository open(Path directory) {
+        return new BackupRepository(new DirectoryStore(directory), directory.toString());
     }
 
     /**
@@ -95,20 +103,52 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Rejects a directory that is mistyped or not mounted. S3 reports a missing bucket on first use.
+     * Lists the backups, oldest first, without reading their points.
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the directory does not exist
      */
-    public void requireExists() {
+    public List<BackupStatus> list() {
         if (!location.startsWith(S3_SCHEME) && !Files.isDirectory(Path.of(location))) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     location + " is not a directory; check the path, and that its disk is mounted");
         }
+        return inspect(listing().complete(), State.COMPLETE, _ -> {});
     }
 
-    /** Lists the backups. */
-    public Listing list() {
+    /**
+     * Verifies the checksum of every point. Returns the outcomes and any incomplete backups, oldest first.
+     *
+     * @param id the backup to verify, or null for all complete ones
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if that selects no complete backup
+     */
+    public List<BackupStatus> verify(@Nullable String id) {
+        Set<Manifest.Range> verified = new HashSet<>();
+        return inspect(select(id), State.VERIFIED, manifest -> verifyPoints(manifest, verified));
+    }
+
+    private List<BackupStatus> inspect(List<String> ids, State stateIfIntact, Consumer<Manifest> check) {
+        List<BackupStatus> statuses = new ArrayList<>();
+        for (String id : ids) {
+            try {
+                Manifest manifest = manifest(id);
+                check.accept(manifest);
+                statuses.add(new BackupStatus(id, stateIfIntact, manifest.info(), ""));
+            } catch (GrapeException failure) {
+                if (failure.code() != ErrorCode.DATA_CORRUPT) {
+                    throw failure;
+                }
+                statuses.add(new BackupStatus(id, State.CORRUPT, null, String.valueOf(failure.getMessage())));
+            }
+        }
+        for (String id : listing().incomplete()) {
+            statuses.add(new BackupStatus(id, State.INCOMPLETE, null, "running or interrupted; cannot be restored"));
+        }
+        statuses.sort(Comparator.comparing(BackupStatus::id));
+        return statuses;
+    }
+
+    Listing listing() {
         Set<String> keys = store.list(BACKUPS).keySet();
         List<String> complete = new ArrayList<>();
         List<String> incomplete = new ArrayList<>();
@@ -131,8 +171,8 @@ public final class BackupRepository implements AutoCloseable {
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if that selects no complete backup
      */
-    public List<String> select(@Nullable String id) {
-        Listing listing = list();
+    List<String> select(@Nullable String id) {
+        Listing listing = listing();
         List<String> ids = listing.complete().stream()
                 .filter(other -> id == null || other.equals(id))
                 .toList();
@@ -152,13 +192,13 @@ public final class BackupRepository implements AutoCloseable {
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if there is none, or several clusters have backups here
      */
-    public Manifest latest() {
+    Manifest latest() {
         List<String> complete = select(null);
         Manifest latest = manifest(complete.getLast());
         Map<String, List<String>> clusters = byCluster(complete);
-        if (latest.points() > 0 && !latest.clusterUid().equals(Manifest.UNKNOWN_CLUSTER)) {
+        if (latest.points() > 0 && !latest.clusterUid().equals(BackupInfo.UNKNOWN_CLUSTER)) {
             // These are taken to be from the same cluster, before its upgrade.
-            clusters.remove(Manifest.UNKNOWN_CLUSTER);
+            clusters.remove(BackupInfo.UNKNOWN_CLUSTER);
         }
         if (clusters.size() > 1) {
             throw new GrapeException(
@@ -171,7 +211,7 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /** Reads the manifest of a complete backup. A missing marker counts as corruption. */
-    public Manifest manifest(String id) {
+    Manifest manifest(String id) {
         if (!hasMarker(id)) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
@@ -186,8 +226,8 @@ public final class BackupRepository implements AutoCloseable {
      *
      * @param verified ranges to skip, to which those of this backup are added if they are all intact
      */
-    public void verify(Manifest manifest, Set<Manifest.Range> verified) {
-        try (TaskWindow<Manifest.Range> tasks = new TaskWindow<>(CONCURRENT_CHUNKS)) {
+    private void verifyPoints(Manifest manifest, Set<Manifest.Range> verified) {
+        try (RangeTasks tasks = new RangeTasks(CONCURRENT_CHUNKS, _ -> {})) {
             manifest.ranges()
                     .filter(range -> !verified.contains(range))
                     .forEach(range -> tasks.submit(() -> {
@@ -216,7 +256,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public Pruned prune(int keep, boolean allIncomplete, @Nullable String clusterUid) {
         Checks.range("number of backups to keep", keep, clusterUid == null ? 1 : 0, Integer.MAX_VALUE);
-        Listing listing = list();
+        Listing listing = listing();
         List<String> complete = listing.complete();
         List<String> expired = expired(complete, keep, clusterUid);
         Map<String, Long> chunks = chunkSizes();
@@ -233,7 +273,7 @@ public final class BackupRepository implements AutoCloseable {
         }
         List<String> deleted = new ArrayList<>(expired);
         // A backup may have completed during the checks.
-        list().incomplete().stream()
+        listing().incomplete().stream()
                 .filter(listing.incomplete()::contains)
                 .filter(id -> allIncomplete || (!complete.isEmpty() && id.compareTo(complete.getLast()) < 0))
                 .forEach(deleted::add);
@@ -246,7 +286,7 @@ public final class BackupRepository implements AutoCloseable {
         unused.addAll(chunks.keySet());
 
         // A backup that starts after this listing uses only new keys and the chunks of the backups listed here.
-        Listing remaining = list();
+        Listing remaining = listing();
         if (!remaining.incomplete().isEmpty()) {
             return new Pruned(deleted, 0, remaining.incomplete());
         }
@@ -281,7 +321,7 @@ public final class BackupRepository implements AutoCloseable {
     /** Groups backups by cluster, newest first. One whose manifest is corrupt expires with the backups that follow it. */
     private Map<String, List<String>> byCluster(List<String> complete) {
         Map<String, List<String>> clusters = new LinkedHashMap<>();
-        String clusterUid = Manifest.UNKNOWN_CLUSTER;
+        String clusterUid = BackupInfo.UNKNOWN_CLUSTER;
         for (String id : complete.reversed()) {
             try {
                 clusterUid = ManifestCodec.decode(id, get(key(id, MANIFEST))).clusterUid();
@@ -297,7 +337,7 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Marks the start of a backup and returns its id, which sorts last even if the clock has been set back. */
     String begin(Instant now) {
-        Listing listing = list();
+        Listing listing = listing();
         Instant time = Stream.concat(listing.complete().stream(), listing.incomplete().stream())
                 .map(id -> TIME.parse(id.substring(0, id.indexOf('-')), Instant::from)
                         .plusMillis(1))

@@ -20,13 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Copies a running cluster into a repository, one range of ids at a time. */
-public final class BackupWriter {
-    private static final int CHUNK_BYTES = 4 << 20;
-
+final class BackupWriter {
     /** Maximum number of passes that copy the collections created during the previous pass. */
     private static final int MAX_CATALOG_ROUNDS = 4;
 
@@ -56,17 +55,8 @@ public final class BackupWriter {
         this.storedChunks = storedChunks;
     }
 
-    /**
-     * Creates a backup that reflects every write acknowledged before this call.
-     *
-     * @param isFull whether to copy everything instead of sharing chunks with the cluster's latest backup
-     * @throws GrapeException if the cluster or the storage fails; the backup then stays incomplete
-     */
-    public static Manifest create(GrapeClient client, BackupRepository repository, boolean isFull) {
-        return create(client, repository, isFull, CHUNK_BYTES);
-    }
-
-    static Manifest create(GrapeClient client, BackupRepository repository, boolean isFull, int chunkBytes) {
+    static Manifest create(
+            GrapeClient client, BackupRepository repository, boolean isFull, int chunkBytes, BackupListener listener) {
         // Fails for a key that is limited to some collections, whose backup would silently omit the others.
         client.status();
         String clusterUid = awaitClusterUid(client);
@@ -74,7 +64,7 @@ public final class BackupWriter {
         String id = repository.begin(Instant.now());
         List<Manifest.Entry> parent = isFull ? List.of() : latestCollections(repository, clusterUid);
         Manifest manifest = new BackupWriter(client, repository, id, chunkBytes, repository.chunkSizes())
-                .copyAll(clusterUid, parent);
+                .copyAll(clusterUid, parent, listener);
         repository.commit(manifest);
         return manifest;
     }
@@ -91,7 +81,7 @@ public final class BackupWriter {
                 uid = client.admin().clusterUid();
             }
         }
-        return uid.orElse(Manifest.UNKNOWN_CLUSTER);
+        return uid.orElse(BackupInfo.UNKNOWN_CLUSTER);
     }
 
     private static boolean hasOlderNode(GrapeClient client) {
@@ -103,10 +93,10 @@ public final class BackupWriter {
     /** A backup without a UID qualifies, so that the first one after an upgrade is incremental too. */
     private static List<Manifest.Entry> latestCollections(BackupRepository repository, String clusterUid) {
         try {
-            return repository.list().complete().reversed().stream()
+            return repository.listing().complete().reversed().stream()
                     .map(repository::manifest)
                     .filter(backup ->
-                            List.of(clusterUid, Manifest.UNKNOWN_CLUSTER).contains(backup.clusterUid()))
+                            List.of(clusterUid, BackupInfo.UNKNOWN_CLUSTER).contains(backup.clusterUid()))
                     .findFirst()
                     .map(Manifest::collections)
                     .orElse(List.of());
@@ -123,7 +113,7 @@ public final class BackupWriter {
      * Takes the definitions from a listing that follows the copy, so they describe every column in the rows except
      * dropped ones. Collections that are new in that listing are copied too, because they may have replaced others.
      */
-    private Manifest copyAll(String clusterUid, List<Manifest.Entry> parent) {
+    private Manifest copyAll(String clusterUid, List<Manifest.Entry> parent, BackupListener listener) {
         Map<Integer, List<Manifest.Range>> copied = new HashMap<>();
         List<CollectionInfo> collections = listCollections();
         Set<String> initialNames = new HashSet<>();
@@ -134,9 +124,11 @@ public final class BackupWriter {
                         && !collections.stream().map(CollectionInfo::id).allMatch(copied::containsKey);
                 round++) {
             for (CollectionInfo collection : collections) {
+                LongConsumer progress = points -> listener.onProgress(collection.name(), points, collection.points());
                 try {
                     copied.computeIfAbsent(
-                            collection.id(), _ -> copy(client.bulk().rows(collection), rangesOf(parent, collection)));
+                            collection.id(),
+                            _ -> copy(client.bulk().rows(collection), rangesOf(parent, collection), progress));
                 } catch (GrapeException failure) {
                     if (failure.code() != ErrorCode.UNKNOWN_COLLECTION
                             || listCollections().stream().anyMatch(other -> other.id() == collection.id())) {
@@ -185,8 +177,8 @@ public final class BackupWriter {
                 .orElse(List.of());
     }
 
-    private List<Manifest.Range> copy(RowTransfer source, List<Manifest.Range> previous) {
-        try (TaskWindow<Manifest.Range> ranges = new TaskWindow<>(BackupRepository.CONCURRENT_CHUNKS)) {
+    private List<Manifest.Range> copy(RowTransfer source, List<Manifest.Range> previous, LongConsumer progress) {
+        try (RangeTasks ranges = new RangeTasks(BackupRepository.CONCURRENT_CHUNKS, progress)) {
             PointId from = RowTransfer.UNBOUNDED;
             if (previous.isEmpty()) {
                 copyPages(source, from, RowTransfer.UNBOUNDED, ranges);
@@ -201,7 +193,7 @@ public final class BackupWriter {
         }
     }
 
-    private void copyPages(RowTransfer source, PointId from, PointId until, TaskWindow<Manifest.Range> ranges) {
+    private void copyPages(RowTransfer source, PointId from, PointId until, RangeTasks ranges) {
         PointId next = from;
         do {
             RowTransfer.Page page = source.read(next, until, chunkBytes);
@@ -211,7 +203,7 @@ public final class BackupWriter {
     }
 
     /** Keeps or patches a range. Returns false if a chunk is damaged, or it has doubled in size and must be split. */
-    private boolean tryReuse(RowTransfer source, PointId from, Manifest.Range old, TaskWindow<Manifest.Range> ranges) {
+    private boolean tryReuse(RowTransfer source, PointId from, Manifest.Range old, RangeTasks ranges) {
         Optional<RowTransfer.Digest> digest = source.digest(from, old.until(), 2 * chunkBytes);
         if (digest.isEmpty() || !old.chunks().stream().allMatch(chunk -> repository.isIntact(chunk, storedChunks))) {
             return false;

@@ -5,7 +5,10 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
 import io.grape.model.schema.CollectionDefinition;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,22 +16,19 @@ import org.jspecify.annotations.Nullable;
  * The contents of one backup. Immutable.
  *
  * @param id the backup's id, which sorts by the time of its start
- * @param clusterUid the cluster that was backed up, or {@link #UNKNOWN_CLUSTER}
+ * @param clusterUid the cluster that was backed up, or {@link BackupInfo#UNKNOWN_CLUSTER}
  * @param collections the collections that existed when it finished
  */
-public record Manifest(String id, String clusterUid, List<Entry> collections) {
-    /** Stands for the UID of a cluster in which a node, or the backup command, was of release 0.2.0. */
-    public static final String UNKNOWN_CLUSTER = "unknown";
-
+record Manifest(String id, String clusterUid, List<Entry> collections) {
     /**
      * One collection.
      *
      * @param definition its name, aliases and schema
      * @param ranges consecutive ranges that cover all ids
      */
-    public record Entry(CollectionDefinition definition, List<Range> ranges) {
+    record Entry(CollectionDefinition definition, List<Range> ranges) {
         /** Returns the number of points. */
-        public long points() {
+        long points() {
             return ranges.stream().mapToLong(range -> range.digest().rows()).sum();
         }
     }
@@ -40,7 +40,7 @@ public record Manifest(String id, String clusterUid, List<Entry> collections) {
      * @param digest digest of the points
      * @param chunks none if there are no points; otherwise a base, and possibly a patch to it
      */
-    public record Range(PointId until, RowTransfer.Digest digest, List<Chunk> chunks) {}
+    record Range(PointId until, RowTransfer.Digest digest, List<Chunk> chunks) {}
 
     /**
      * A stored sequence of rows.
@@ -49,20 +49,20 @@ public record Manifest(String id, String clusterUid, List<Entry> collections) {
      * @param bytes size
      * @param checksum CRC32C
      */
-    public record Chunk(String key, int bytes, long checksum) {}
+    record Chunk(String key, int bytes, long checksum) {}
 
     /** Returns the number of points. */
-    public long points() {
+    long points() {
         return collections.stream().mapToLong(Entry::points).sum();
     }
 
     /** Returns the size of all chunks, including those shared with other backups. */
-    public long bytes() {
+    long bytes() {
         return chunks().mapToLong(Chunk::bytes).sum();
     }
 
     /** Returns the size of the chunks that this backup wrote. */
-    public long addedBytes() {
+    long addedBytes() {
         return chunks().filter(chunk -> chunk.key().contains(id))
                 .mapToLong(Chunk::bytes)
                 .sum();
@@ -74,7 +74,7 @@ public record Manifest(String id, String clusterUid, List<Entry> collections) {
      * @param newName replaces its name and aliases, unless null
      * @throws GrapeException with {@code UNKNOWN_COLLECTION}
      */
-    public Entry select(String name, @Nullable String newName) {
+    Entry select(String name, @Nullable String newName) {
         for (Entry entry : collections) {
             if (entry.definition().names().contains(name)) {
                 return newName == null
@@ -88,6 +88,12 @@ public record Manifest(String id, String clusterUid, List<Entry> collections) {
                         + collections.stream()
                                 .map(entry -> entry.definition().name())
                                 .toList());
+    }
+
+    BackupInfo info() {
+        Map<String, Long> points = new LinkedHashMap<>();
+        collections.forEach(entry -> points.put(entry.definition().name(), entry.points()));
+        return new BackupInfo(id, clusterUid, Collections.unmodifiableMap(points), bytes(), addedBytes());
     }
 
     Stream<Range> ranges() {

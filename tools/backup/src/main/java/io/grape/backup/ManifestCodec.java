@@ -51,7 +51,7 @@ final class ManifestCodec {
         Input json = Input.of(JsonMapper.shared().readTree(file.group(3)));
         return new Manifest(
                 id,
-                json.get("cluster").or(Manifest.UNKNOWN_CLUSTER, Input::string),
+                json.get("cluster").or(BackupInfo.UNKNOWN_CLUSTER, Input::string),
                 json.get("collections").list(ManifestCodec::entry));
     }
 

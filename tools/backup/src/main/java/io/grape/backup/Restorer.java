@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * Restores collections into a running cluster. They are loaded under staging names and renamed once all are complete.
  * The collections that they replace are dropped last, so an interruption destroys nothing. Not thread-safe.
  */
-public final class Restorer {
+final class Restorer {
     private static final String STAGING_PREFIX = "_restoring-";
     private static final String REPLACED_PREFIX = "_replaced-";
 
@@ -29,12 +29,14 @@ public final class Restorer {
     private final GrapeClient client;
     private final BackupRepository repository;
     private final boolean mayOverwrite;
+    private final BackupListener listener;
 
     /** @param mayOverwrite whether to replace existing collections and move existing aliases */
-    public Restorer(GrapeClient client, BackupRepository repository, boolean mayOverwrite) {
+    Restorer(GrapeClient client, BackupRepository repository, boolean mayOverwrite, BackupListener listener) {
         this.client = client;
         this.repository = repository;
         this.mayOverwrite = mayOverwrite;
+        this.listener = listener;
     }
 
     static boolean isStagingName(String name) {
@@ -46,7 +48,7 @@ public final class Restorer {
      *
      * @throws GrapeException with {@code COLLECTION_EXISTS} if a name is in use, or if the cluster or the storage fails
      */
-    public void restore(List<Manifest.Entry> entries) {
+    void restore(List<Manifest.Entry> entries) {
         checkNames(entries);
         List<CollectionInfo> staged = new ArrayList<>();
         try {
@@ -61,7 +63,7 @@ public final class Restorer {
                 checkCount(entries.get(i), staged.get(i));
             }
             checkNames(entries);
-        } catch (GrapeException failure) {
+        } catch (RuntimeException failure) {
             discard(staged, failure);
             throw failure;
         }
@@ -105,7 +107,9 @@ public final class Restorer {
     }
 
     private void load(Manifest.Entry entry, CollectionInfo target) {
-        try (TaskWindow<Manifest.Range> tasks = new TaskWindow<>(CONCURRENT_CHUNKS)) {
+        String name = entry.definition().name();
+        long total = entry.points();
+        try (RangeTasks tasks = new RangeTasks(CONCURRENT_CHUNKS, points -> listener.onProgress(name, points, total))) {
             for (Manifest.Range range : entry.ranges()) {
                 tasks.submit(() -> {
                     client.bulk()
@@ -119,7 +123,7 @@ public final class Restorer {
         }
     }
 
-    private void discard(List<CollectionInfo> staged, GrapeException cause) {
+    private void discard(List<CollectionInfo> staged, RuntimeException cause) {
         try {
             for (CollectionInfo collection : staged) {
                 client.findCollection(collection.name())
@@ -128,7 +132,7 @@ public final class Restorer {
             }
         } catch (GrapeException failure) {
             throw new GrapeException(
-                    cause.code(),
+                    cause instanceof GrapeException rejection ? rejection.code() : failure.code(),
                     cause.getMessage() + ". Collections named " + STAGING_PREFIX
                             + "* remain; repeat the restore or drop them",
                     failure);

@@ -1,6 +1,8 @@
 /**
- * Online backup and restore of a cluster, through the client API. {@link io.grape.backup.BackupRepository} owns the
- * stored format; see docs/design/backup.md.
+ * Online backup and restore of a cluster, through the client API. Open a {@link io.grape.backup.BackupRepository}, then
+ * run a {@link io.grape.backup.Backup} or a {@link io.grape.backup.Restore}.
+ *
+ * <p>Calls block while a few threads of their own transfer chunks. docs/design/backup.md specifies the stored format.
  */
 @NullMarked
 package io.grape.backup;

@@ -57,7 +57,7 @@ final class FileIngest {
     private final CollectionInfo collection;
     private final IngestPlan plan;
     private final IngestSettings settings;
-    private final IngestProgress progress;
+    private final ProgressListener progress;
     private final IngestCheckpoint initialCheckpoint;
     private final IngestLanes lanes;
     private final SequencedWrites writes;
@@ -85,7 +85,7 @@ final class FileIngest {
             CollectionInfo collection,
             IngestPlan plan,
             IngestSettings settings,
-            IngestProgress progress,
+            ProgressListener progress,
             IngestCheckpoint initialCheckpoint,
             IngestLanes lanes) {
         this.client = client;
@@ -140,8 +140,6 @@ final class FileIngest {
             } catch (GrapeException ex) {
                 throw abort(ex, source, rejects);
             }
-        } finally {
-            progress.finish();
         }
     }
 
@@ -163,7 +161,7 @@ final class FileIngest {
         while (source.next(row)) {
             long length = row.isValid() ? validate(row) : 0;
             if (!row.isValid()) {
-                rejects.add(row, row.code(), row.reason());
+                rejects.add(row);
                 rows++;
                 continue;
             }
@@ -352,8 +350,7 @@ final class FileIngest {
             savedBatches = checkpoint.batches();
             savedNs = now;
         }
-        progress.update(
-                now, source.progress(), tracker.committedPoints() - initialCheckpoint.points(), rejects.count());
+        progress.onProgress(source.progress(), tracker.committedPoints() - initialCheckpoint.points(), rejects.count());
     }
 
     private void awaitAll(RowSource source, RejectFile rejects) throws IOException {
@@ -401,6 +398,7 @@ final class FileIngest {
                 initialCheckpoint.rows(),
                 checkpoint.points() - initialCheckpoint.points(),
                 System.nanoTime() - startNs,
-                searchProbe == null ? 0 : searchProbe.lastP99Ns());
+                searchProbe == null ? 0 : searchProbe.lastP99Ns(),
+                settings.rejects());
     }
 }

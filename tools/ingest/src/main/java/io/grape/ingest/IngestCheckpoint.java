@@ -2,23 +2,17 @@ package io.grape.ingest;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.json.Input;
+import io.grape.model.json.Trees;
 import io.grape.platform.file.DurableFile;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.BitSet;
-import java.util.List;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonEncoding;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Durable progress of an import. All batches before the checkpoint are committed. Later writes have deterministic
@@ -40,18 +34,6 @@ record IngestCheckpoint(
         long batches,
         Boundary position,
         CommittedRows committedRows) {
-    private static final List<String> NUMERIC_FIELDS = List.of(
-            "clientId",
-            "lanes",
-            "firstBatch",
-            "batches",
-            "rows",
-            "points",
-            "rejected",
-            "rejectsLength",
-            "doneFrom",
-            "replaced");
-
     /**
      * A client id and the parameters that determine its sequence numbers.
      *
@@ -150,32 +132,27 @@ record IngestCheckpoint(
 
     /** Atomically and durably replaces the checkpoint file. */
     void save(Path file) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json =
-                new JsonFactory().createGenerator(ObjectWriteContext.empty(), bytes, JsonEncoding.UTF8)) {
-            json.writeStartObject();
-            json.writeStringProperty("fingerprint", fingerprint);
-            json.writeNumberProperty("replaced", replaced);
-            json.writeNumberProperty("clientId", identity.clientId());
-            json.writeNumberProperty("lanes", identity.lanes());
-            json.writeStringProperty("owners", identity.ownershipDigest());
-            json.writeNumberProperty("firstBatch", identity.firstBatch());
-            json.writeNumberProperty("batches", batches);
-            json.writeNumberProperty("rows", position.rows());
-            json.writeNumberProperty("points", position.points());
-            json.writeNumberProperty("rejected", position.rejected());
-            json.writeNumberProperty("rejectsLength", position.rejectsLength());
-            json.writeNumberProperty("doneFrom", committedRows.firstRow());
-            json.writeStringProperty(
-                    "done",
-                    Base64.getEncoder().encodeToString(committedRows.rows().toByteArray()));
-            json.writeEndObject();
-        }
+        ObjectNode json = Trees.object()
+                .put("fingerprint", fingerprint)
+                .put("replaced", replaced)
+                .put("clientId", identity.clientId())
+                .put("lanes", identity.lanes())
+                .put("owners", identity.ownershipDigest())
+                .put("firstBatch", identity.firstBatch())
+                .put("batches", batches)
+                .put("rows", position.rows())
+                .put("points", position.points())
+                .put("rejected", position.rejected())
+                .put("rejectsLength", position.rejectsLength())
+                .put("doneFrom", committedRows.firstRow())
+                .put(
+                        "done",
+                        Base64.getEncoder().encodeToString(committedRows.rows().toByteArray()));
         Path directory = file.toAbsolutePath().getParent();
         DurableFile.replace(
                 directory == null ? Path.of("/") : directory,
                 String.valueOf(file.getFileName()),
-                ByteBuffer.wrap(bytes.toByteArray()));
+                StandardCharsets.UTF_8.encode(Trees.toJson(json)));
     }
 
     /**
@@ -184,54 +161,37 @@ record IngestCheckpoint(
      * @throws GrapeException with {@code DATA_CORRUPT} if the file is malformed
      */
     static IngestCheckpoint load(Path file) throws IOException {
-        try (JsonParser tokens = new JsonFactory().createParser(ObjectReadContext.empty(), Files.readAllBytes(file))) {
-            return parse(tokens, file);
-        } catch (JacksonException malformed) {
+        try {
+            return decode(Input.of(Trees.fromJson(Files.readAllBytes(file))));
+        } catch (ModelException | IllegalArgumentException malformed) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    file + ": invalid import state file: " + malformed.getOriginalMessage(),
+                    file + ": invalid import state file: " + malformed.getMessage() + "; use --restart to start over",
                     malformed);
-        } catch (IllegalArgumentException malformed) {
-            throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT, file + ": invalid import state file: " + malformed, malformed);
         }
     }
 
-    private static IngestCheckpoint parse(JsonParser tokens, Path file) {
-        String fingerprint = "";
-        String ownershipDigest = "";
-        byte[] committedRows = {};
-        long[] numbers = new long[NUMERIC_FIELDS.size()];
-        int fieldCount = 0;
-        tokens.nextToken();
-        while (tokens.nextToken() == JsonToken.PROPERTY_NAME) {
-            String name = tokens.currentName();
-            tokens.nextToken();
-            switch (name) {
-                case "fingerprint" -> fingerprint = tokens.getString();
-                case "owners" -> ownershipDigest = tokens.getString();
-                case "done" -> committedRows = Base64.getDecoder().decode(tokens.getString());
-                default -> {
-                    if (NUMERIC_FIELDS.contains(name)) {
-                        numbers[NUMERIC_FIELDS.indexOf(name)] = tokens.getLongValue();
-                        fieldCount++;
-                    }
-                }
-            }
-        }
-        boolean isComplete = fieldCount == numbers.length && !fingerprint.isEmpty();
-        if (!isComplete || numbers[3] < numbers[2] || numbers[1] < 0 || numbers[1] > IngestLanes.MAX_LANES) {
-            throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT,
-                    file
-                            + ": invalid import state file: a field is missing or out of range; use --restart to start over");
-        }
+    private static IngestCheckpoint decode(Input in) {
+        Identity identity = new Identity(
+                in.get("clientId").integer(),
+                in.get("lanes").count(),
+                in.get("owners").string(),
+                in.get("firstBatch").integer());
+        Boundary position = new Boundary(
+                in.get("rows").integer(),
+                in.get("points").integer(),
+                in.get("rejected").integer(),
+                in.get("rejectsLength").integer());
+        long batches = in.get("batches").integer();
+        in.get("lanes").require(identity.lanes() <= IngestLanes.MAX_LANES, "at most " + IngestLanes.MAX_LANES);
+        in.get("batches").require(batches >= identity.firstBatch(), "at least " + identity.firstBatch());
+        BitSet done = BitSet.valueOf(Base64.getDecoder().decode(in.get("done").string()));
         return new IngestCheckpoint(
-                fingerprint,
-                numbers[9],
-                new Identity(numbers[0], (int) numbers[1], ownershipDigest, numbers[2]),
-                numbers[3],
-                new Boundary(numbers[4], numbers[5], numbers[6], numbers[7]),
-                new CommittedRows(numbers[8], BitSet.valueOf(committedRows)));
+                in.get("fingerprint").string(),
+                in.get("replaced").integer(),
+                identity,
+                batches,
+                position,
+                new CommittedRows(in.get("doneFrom").integer(), done));
     }
 }

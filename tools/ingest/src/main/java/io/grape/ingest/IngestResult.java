@@ -1,5 +1,7 @@
 package io.grape.ingest;
 
+import java.nio.file.Path;
+
 /**
  * Result of an import.
  *
@@ -13,6 +15,7 @@ package io.grape.ingest;
  * @param runPoints points committed by this run
  * @param elapsedNs duration of this run
  * @param lastP99Ns p99 search latency in the last measurement window, or 0 if not measured
+ * @param rejectsFile file that lists the rejected rows, if there are any
  */
 public record IngestResult(
         long rows,
@@ -24,7 +27,8 @@ public record IngestResult(
         long resumedFromRow,
         long runPoints,
         long elapsedNs,
-        long lastP99Ns) {
+        long lastP99Ns,
+        Path rejectsFile) {
     /** Returns the number of points that replaced one with the same id. */
     public long replaced() {
         return points - inserted;
@@ -47,6 +51,7 @@ public record IngestResult(
                 start.rows(),
                 points - start.points(),
                 totalElapsedNs,
-                lastP99Ns);
+                lastP99Ns,
+                rejectsFile);
     }
 }

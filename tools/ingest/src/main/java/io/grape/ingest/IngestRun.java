@@ -5,53 +5,41 @@ import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.ingest.Import.Resume;
 import io.grape.ingest.format.Inputs;
 import io.grape.mapping.VectorField;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
+import io.grape.platform.file.LockFile;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Imports a file into a collection, resuming from a checkpoint if there is one and retrying when shards migrate. Not
  * thread-safe.
  *
- * @param config supplies a new client configuration for each connection
+ * @param config settings of each connection, without a fixed client id
  * @param request file and destination
  * @param settings throughput and checkpoint settings
  */
-public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, IngestSettings settings) {
+record IngestRun(ClientConfig config, Request request, IngestSettings settings) {
     /** Requests must not time out before the run does, or a later batch would take the abandoned batch's slot. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(3650);
 
     private static final int PROBE_REQUEST_SLOTS = 2;
     private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
-
-    /** Policy for resuming an interrupted import. */
-    public enum Resume {
-        /** Resume if a checkpoint exists. */
-        IF_PRESENT,
-        /** Resume, and fail if no checkpoint exists. */
-        REQUIRED,
-        /** Ignore any checkpoint and start from the first row. */
-        NEVER
-    }
 
     /**
      * Describes an import.
@@ -63,7 +51,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
      * @param batchPoints maximum points per write
      * @param resume resume policy
      */
-    public record Request(
+    record Request(
             Inputs inputs,
             String collection,
             boolean create,
@@ -71,7 +59,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             int batchPoints,
             Resume resume) {
         /** Validates the batch size. */
-        public Request {
+        Request {
             if (batchPoints < 1) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION, "--batch must be at least 1, got " + batchPoints);
@@ -82,11 +70,10 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
     /**
      * Runs the import to completion.
      *
-     * @param progress progress display
      * @throws IOException if file I/O fails
      * @throws GrapeException if the file or settings are invalid, or a request fails
      */
-    public IngestResult run(IngestProgress progress) throws IOException {
+    IngestResult run(ProgressListener progress) throws IOException {
         long startNs = System.nanoTime();
         try (CheckpointLock _ = CheckpointLock.acquire(settings.checkpoint())) {
             IngestCheckpoint saved = loadCheckpoint();
@@ -95,8 +82,11 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             Destination destination = prepare(saved, progress);
             long lastProgressNs = startNs;
             while (true) {
+                long earlierPoints = saved == null ? 0 : saved.points() - startPosition.points();
+                ProgressListener attemptProgress =
+                        (fraction, points, rejected) -> progress.onProgress(fraction, earlierPoints + points, rejected);
                 try {
-                    return attempt(destination, rows < 0 ? destination.lanes() : currentLanes(), saved, progress)
+                    return attempt(destination, rows < 0 ? destination.lanes() : currentLanes(), saved, attemptProgress)
                             .since(startPosition, System.nanoTime() - startNs);
                 } catch (GrapeException ex) {
                     // If shards have migrated, send the uncommitted rows to their new owners under a new client id.
@@ -118,7 +108,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
     }
 
     private IngestResult attempt(
-            Destination destination, IngestLanes lanes, @Nullable IngestCheckpoint saved, IngestProgress progress)
+            Destination destination, IngestLanes lanes, @Nullable IngestCheckpoint saved, ProgressListener progress)
             throws IOException {
         IngestCheckpoint resumable = saved;
         if (resumable != null && !resumable.isCompatibleWith(lanes)) {
@@ -126,7 +116,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             resumable = resumable.withNewClientId(UUID.randomUUID().getMostSignificantBits());
         }
         long clientId = resumable == null ? UUID.randomUUID().getMostSignificantBits() : resumable.clientId();
-        try (GrapeClient client = GrapeClient.connect(config.get()
+        try (GrapeClient client = GrapeClient.connect(config.toBuilder()
                 .clientId(clientId)
                 .requestTimeout(NO_TIMEOUT)
                 .maxInFlight(FileIngest.maxInFlight(settings, lanes) + PROBE_REQUEST_SLOTS)
@@ -169,14 +159,14 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
      * Creates the collection if requested. Uses a separate client, because the import client's sequence numbers are
      * reserved for batches.
      */
-    private Destination prepare(@Nullable IngestCheckpoint saved, IngestProgress progress) throws IOException {
+    private Destination prepare(@Nullable IngestCheckpoint saved, ProgressListener progress) throws IOException {
         Inputs inputs = request.inputs();
         if (settings.maxSearchP99() != null && inputs.schema(null).denseDefault() == null) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "--max-search-p99 has no effect without a dense default vector; use --max-rate");
         }
-        try (GrapeClient client = GrapeClient.connect(config.get().build())) {
+        try (GrapeClient client = GrapeClient.connect(config)) {
             boolean exists = client.listCollections().stream()
                     .anyMatch(info -> info.name().equals(request.collection())
                             || info.aliases().contains(request.collection()));
@@ -186,10 +176,10 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             inputs.vectors().forEach(field -> requireVector(field, collection));
             Map<UUID, Long> firstIds = new RowNumbering(client.on(collection), inputs).firstIds(saved);
             if (!firstIds.isEmpty()) {
-                progress.note("Rows are numbered from " + Collections.min(firstIds.values()));
+                progress.onNote("Rows are numbered from " + Collections.min(firstIds.values()));
             }
             if (!inputs.hasIds() && firstIds.size() < inputs.fileIdentities().size()) {
-                progress.note(
+                progress.onNote(
                         firstIds.isEmpty()
                                 ? "Rows get UUIDs, because numbers could replace other points; use --first-id to number them"
                                 : "Rows of files that were added since the first import get UUIDs");
@@ -200,7 +190,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
     }
 
     private IngestLanes currentLanes() {
-        try (GrapeClient client = GrapeClient.connect(config.get().build())) {
+        try (GrapeClient client = GrapeClient.connect(config)) {
             return IngestLanes.of(client.shards().table());
         }
     }
@@ -237,29 +227,25 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
     private record Destination(CollectionInfo collection, Map<UUID, Long> firstIds, IngestLanes lanes) {}
 
     /** File lock that prevents concurrent imports from sharing a checkpoint. */
-    private record CheckpointLock(Path path, FileChannel channel) implements Closeable {
+    private record CheckpointLock(Path path, LockFile lock) implements Closeable {
         static CheckpointLock acquire(Path checkpoint) throws IOException {
-            Path path = checkpoint.resolveSibling(checkpoint.getFileName() + ".lock");
-            FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            FileLock lock;
-            try {
-                lock = channel.tryLock();
-            } catch (OverlappingFileLockException sameProcess) {
-                lock = null;
-            }
+            Path path = Path.of(checkpoint + ".lock").toAbsolutePath();
+            LockFile lock =
+                    LockFile.tryAcquire(Objects.requireNonNull(path.getParent()), String.valueOf(path.getFileName()));
             if (lock == null) {
-                channel.close();
                 throw new GrapeException(
                         ErrorCode.DATA_LOCKED,
                         checkpoint + ": another import of this file is in progress; wait for it to finish");
             }
-            return new CheckpointLock(path, channel);
+            return new CheckpointLock(path, lock);
         }
 
         @Override
         public void close() throws IOException {
-            Files.deleteIfExists(path);
-            channel.close();
+            try (lock) {
+                Files.deleteIfExists(path);
+                Files.deleteIfExists(Path.of(path + LockFile.GUARD_SUFFIX));
+            }
         }
     }
 }

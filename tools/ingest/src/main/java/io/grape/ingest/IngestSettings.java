@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoint file that records progress
  * @param rejects file that lists rejected rows
  */
-public record IngestSettings(
+record IngestSettings(
         int inFlight,
         double maxRate,
         @Nullable Duration maxSearchP99,
@@ -26,10 +26,10 @@ public record IngestSettings(
         Path checkpoint,
         Path rejects) {
     /** Half of the deduplication window. The other half is for writes that are committed but not yet checkpointed. */
-    public static final int MAX_IN_FLIGHT = 128;
+    static final int MAX_IN_FLIGHT = 128;
 
     /** Validates the settings. */
-    public IngestSettings {
+    IngestSettings {
         if (inFlight < 1 || inFlight > MAX_IN_FLIGHT) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "--in-flight must be 1 to " + MAX_IN_FLIGHT + ", got " + inFlight);
@@ -37,7 +37,10 @@ public record IngestSettings(
         if (!(maxRate > 0)) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--max-rate must be positive, got " + maxRate);
         }
-        if (maxSearchP99 != null && (maxSearchP99.isNegative() || maxSearchP99.isZero())) {
+        if (!stallTimeout.isPositive()) {
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--stall-timeout must be positive");
+        }
+        if (maxSearchP99 != null && !maxSearchP99.isPositive()) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--max-search-p99 must be positive");
         }
     }

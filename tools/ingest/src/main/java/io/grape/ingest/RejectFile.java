@@ -1,6 +1,5 @@
 package io.grape.ingest;
 
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputRow;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +40,7 @@ final class RejectFile implements Closeable {
         }
     }
 
-    void add(InputRow row, ErrorCode code, String reason) throws IOException {
+    void add(InputRow row) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try (JsonGenerator object = json.createGenerator(ObjectWriteContext.empty(), line, JsonEncoding.UTF8)) {
             object.writeStartObject();
@@ -52,8 +51,8 @@ final class RejectFile implements Closeable {
             if (row.hasId()) {
                 object.writeStringProperty("id", row.id().toString());
             }
-            object.writeStringProperty("code", code.name());
-            object.writeStringProperty("reason", reason);
+            object.writeStringProperty("code", row.code().name());
+            object.writeStringProperty("reason", row.reason());
             object.writeStringProperty("file", row.file().toString());
             object.writeEndObject();
         }

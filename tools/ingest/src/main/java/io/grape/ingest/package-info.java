@@ -1,10 +1,8 @@
 /**
- * Resumable, exactly-once import of vector files, used by {@code grape ingest}. Start at
- * {@link io.grape.ingest.IngestRun}.
+ * Import and export of files. Start at {@link io.grape.ingest.Import} or {@link io.grape.ingest.Export}.
  *
- * <p>The calling thread reads rows and sends batches ({@link io.grape.ingest.FileIngest}). The client's polling
- * thread records outcomes in the {@link io.grape.ingest.BatchTracker}. An optional third thread measures search
- * latency.
+ * <p>In an import, the calling thread reads rows and sends batches ({@code FileIngest}). The client's polling thread
+ * records outcomes in the {@code BatchTracker}. An optional third thread measures search latency.
  */
 @NullMarked
 package io.grape.ingest;

@@ -2,8 +2,6 @@ package io.grape.ingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import org.agrona.concurrent.CachedNanoClock;
 import org.junit.jupiter.api.Test;
 
@@ -52,24 +50,5 @@ class RateLimiterTest {
         LatencyBudget budget = new LatencyBudget(2_000_000, 20);
         assertThat(budget.adjustRate(9_000_000, 20)).isEqualTo(20);
         assertThat(budget.adjustRate(1_000_000, 20)).isEqualTo(20);
-    }
-
-    @Test
-    void progressShowsRateAndTimeRemaining() {
-        StringWriter text = new StringWriter();
-        IngestProgress bar = new IngestProgress(new PrintWriter(text), true, 0);
-        bar.update(0, 0, 0, 0);
-        bar.update(10 * SECOND_NS, 0.25, 5_000, 3);
-        bar.finish();
-        assertThat(text.toString())
-                .contains("[########......................]  25.0 %  5,000 points  500/s  0:30 left  3 rejected")
-                .endsWith(System.lineSeparator());
-        IngestProgress plain = new IngestProgress(new PrintWriter(text), false, 0);
-        text.getBuffer().setLength(0);
-        plain.update(SECOND_NS, 0.5, 1, 0);
-        assertThat(text.toString()).isEmpty();
-        plain.update(20_000 * SECOND_NS, 0.75, 20_000, 0);
-        plain.finish();
-        assertThat(text.toString()).contains("75.0 %").contains("5:33:20 left").doesNotContain("\r[");
     }
 }

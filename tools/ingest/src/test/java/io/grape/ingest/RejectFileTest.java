@@ -28,7 +28,7 @@ class RejectFileTest {
             InputRow row = new InputRow();
             while (source.next(row)) {
                 if (!row.isValid()) {
-                    rejects.add(row, row.code(), row.reason());
+                    rejects.add(row);
                 }
             }
         }

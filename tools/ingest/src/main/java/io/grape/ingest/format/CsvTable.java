@@ -6,6 +6,7 @@ import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import io.grape.mapping.MappingException;
 import io.grape.mapping.SchemaInference;
 import io.grape.mapping.Values;
+import io.grape.model.Vector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -62,7 +63,7 @@ final class CsvTable implements Table {
                 .allowMissingFields(true)
                 .maxBufferSize(2 * MAX_FIELD_LENGTH)
                 .build(
-                        CsvRecordHandler.of(limits -> limits.maxFields(InputRow.MAX_DIMENSION * 2)
+                        CsvRecordHandler.of(limits -> limits.maxFields(Vector.MAX_DIMENSION * 2)
                                 .maxFieldSize(MAX_FIELD_LENGTH)
                                 .maxRecordSize(2 * MAX_FIELD_LENGTH)),
                         new InputStreamReader(

@@ -53,7 +53,7 @@ public enum InputFormat {
      *
      * @throws GrapeException with {@code DATA_FORMAT_UNSUPPORTED} if the format is not recognized
      */
-    public static InputFormat detect(Path path) throws IOException {
+    static InputFormat detect(Path path) throws IOException {
         try (OpenFile file = new OpenFile(path)) {
             String prefix;
             try {
@@ -80,7 +80,7 @@ public enum InputFormat {
     }
 
     /** Returns the format that a file's name implies, ignoring a compression suffix, or null. */
-    public static @Nullable InputFormat byExtension(Path path) {
+    static @Nullable InputFormat byExtension(Path path) {
         String name =
                 String.valueOf(path.getFileName()).toUpperCase(Locale.ROOT).replaceFirst("\\.(GZ|GZIP|ZST|ZSTD)$", "");
         String extension = name.substring(name.lastIndexOf('.') + 1);

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Mutable holder for one mapped row, which is either valid or has a rejection reason. Not thread-safe. */
 public final class InputRow {
-    static final int MAX_DIMENSION = Vector.MAX_DIMENSION;
     private static final float[] NO_VECTOR = {};
 
     private Path file = Path.of("");

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Inputs {
     /** Markers and checksums of Spark and Hadoop, hidden files, and the files that an import writes. */
     private static final Pattern AUXILIARY =
-            Pattern.compile("[._][^=]*|.*\\.(rejects\\.jsonl|ingest(\\.lock|\\.tmp)?)");
+            Pattern.compile("[._][^=]*|.*\\.(rejects\\.jsonl|ingest(\\.lock|\\.lock\\.guard|\\.tmp)?)");
 
     private final List<SourceFile> files = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
@@ -49,7 +49,8 @@ public final class Inputs {
             if (Files.isDirectory(path)) {
                 inputs.addDirectory(path);
             } else if (paths.size() > 1
-                    && (Files.size(path) == 0 || path.toString().matches(".*\\.(rejects\\.jsonl|ingest(\\.lock)?)"))) {
+                    && (Files.size(path) == 0
+                            || path.toString().matches(".*\\.(rejects\\.jsonl|ingest(\\.lock|\\.lock\\.guard)?)"))) {
                 inputs.skipped.add(path + ": not a data file");
             } else {
                 inputs.add(path, path.getName(path.getNameCount() - 1));

@@ -1,6 +1,7 @@
 package io.grape.ingest.format;
 
 import io.grape.codecs.GrapeException;
+import io.grape.model.Vector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -36,9 +37,9 @@ final class VecsTable implements Table {
             throw file.corrupt("file is empty or truncated");
         }
         dimension = ByteBuffer.wrap(first).order(type.order()).getInt();
-        if (dimension < 1 || dimension > InputRow.MAX_DIMENSION) {
+        if (dimension < 1 || dimension > Vector.MAX_DIMENSION) {
             throw file.corrupt(
-                    "invalid dimension " + dimension + " in the first row; expected 1 to " + InputRow.MAX_DIMENSION);
+                    "invalid dimension " + dimension + " in the first row; expected 1 to " + Vector.MAX_DIMENSION);
         }
         bytes = new byte[Integer.BYTES + dimension * type.bytes()];
         if (file.length() % bytes.length > 0) {

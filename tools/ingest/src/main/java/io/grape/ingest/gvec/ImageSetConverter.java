@@ -2,6 +2,7 @@ package io.grape.ingest.gvec;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Vector;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -35,9 +36,9 @@ public final class ImageSetConverter {
         ByteBuffer digits = ByteBuffer.wrap(Files.readAllBytes(labels));
         int count = readHeader(images, pixels, IMAGES_MAGIC, 3);
         long pixelsPerImage = (long) pixels.getInt(Integer.BYTES * 2) * pixels.getInt(Integer.BYTES * 3);
-        if (pixelsPerImage > VectorFile.MAX_DIMENSION) {
+        if (pixelsPerImage > Vector.MAX_DIMENSION) {
             throw malformed(
-                    images, "images have " + pixelsPerImage + " pixels; the maximum is " + VectorFile.MAX_DIMENSION);
+                    images, "images have " + pixelsPerImage + " pixels; the maximum is " + Vector.MAX_DIMENSION);
         }
         int dimension = (int) pixelsPerImage;
         if (readHeader(labels, digits, LABELS_MAGIC, 1) != count

@@ -2,6 +2,7 @@ package io.grape.ingest.gvec;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Vector;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -44,7 +45,6 @@ public final class VectorFile implements AutoCloseable {
     static final int FORMAT_VERSION = 1;
     static final int HEADER_LENGTH = 64;
     static final int CRC_LENGTH = 4;
-    static final int MAX_DIMENSION = 65_536;
     static final int MAX_LABEL_LENGTH = 255;
 
     static final int FORMAT_VERSION_OFFSET = 8;
@@ -158,7 +158,7 @@ public final class VectorFile implements AutoCloseable {
                 throw corrupt(path, "encoding", "0 to 2", file.get(INT, ENCODING_OFFSET));
             }
             int count = readInRange("count", COUNT_OFFSET, Integer.MAX_VALUE);
-            int dimension = readInRange("dimension", DIMENSION_OFFSET, MAX_DIMENSION);
+            int dimension = readInRange("dimension", DIMENSION_OFFSET, Vector.MAX_DIMENSION);
             long labelsOffset = HEADER_LENGTH + (long) count * encoding.rowLengthBytes(dimension);
             require("labelsOffset", labelsOffset, file.get(LONG, LABELS_OFFSET_OFFSET));
             if (labelsOffset + count > crcOffset) {

@@ -1,5 +1,6 @@
 package io.grape.ingest.gvec;
 
+import io.grape.model.Vector;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -59,9 +60,9 @@ public final class VectorFileWriter implements AutoCloseable {
      */
     public static VectorFileWriter create(Path target, VectorEncoding encoding, List<String> labels, int dimension)
             throws IOException {
-        if (labels.isEmpty() || dimension < 1 || dimension > VectorFile.MAX_DIMENSION) {
+        if (labels.isEmpty() || dimension < 1 || dimension > Vector.MAX_DIMENSION) {
             throw new IllegalArgumentException("expected at least one label and a dimension of 1 to "
-                    + VectorFile.MAX_DIMENSION + ", got " + labels.size() + " labels and dimension " + dimension);
+                    + Vector.MAX_DIMENSION + ", got " + labels.size() + " labels and dimension " + dimension);
         }
         byte[] labelBytes = encode(labels);
         FileChannel channel = FileChannel.open(

@@ -2,6 +2,7 @@ package io.grape.ingest.gvec;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Vector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -134,7 +135,7 @@ public final class WordSetConverter {
         }
 
         private float[][] readVectors() {
-            if (labels.isEmpty() || dimension < 1 || dimension > VectorFile.MAX_DIMENSION) {
+            if (labels.isEmpty() || dimension < 1 || dimension > Vector.MAX_DIMENSION) {
                 throw malformed("valid 'words' and 'dimensions' fields must precede 'vectors'");
             }
             Map<String, Integer> rowByLabel = new HashMap<>();

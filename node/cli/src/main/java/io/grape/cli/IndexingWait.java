@@ -1,4 +1,4 @@
-package io.grape.ingest;
+package io.grape.cli;
 
 import io.grape.client.collection.CollectionInfo;
 import java.time.Duration;
@@ -13,18 +13,18 @@ import java.util.function.Supplier;
  * @param collection supplies the current state of the collection
  * @param progress the import's progress display
  */
-public record IndexingWait(Supplier<CollectionInfo> collection, IngestProgress progress) {
+record IndexingWait(Supplier<CollectionInfo> collection, ProgressLine progress) {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Blocks until nothing is unindexed, or the backlog has not shrunk for {@code stallTimeout}. */
-    public void run(Duration stallTimeout) {
+    void run(Duration stallTimeout) {
         long startNs = System.nanoTime();
         long lastProgressNs = startNs;
         long total = backlog();
         long remaining = total;
-        IngestProgress display = progress.nextPhase(startNs);
+        ProgressLine display = progress.nextPhase(startNs);
         if (total > 0) {
-            display.note(String.format(
+            display.onNote(String.format(
                     Locale.ROOT,
                     "Indexing %,d points, which are already searchable; Ctrl-C only stops this display",
                     total));
@@ -39,7 +39,7 @@ public record IndexingWait(Supplier<CollectionInfo> collection, IngestProgress p
             }
         }
         display.finish();
-        display.note(
+        display.onNote(
                 remaining == 0
                         ? String.format(
                                 Locale.ROOT, "Indexing finished after %.1f s", (System.nanoTime() - startNs) / 1e9)

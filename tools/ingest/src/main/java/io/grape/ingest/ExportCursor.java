@@ -1,9 +1,8 @@
-package io.grape.cli;
+package io.grape.ingest;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.ScrollPage;
 import io.grape.codecs.GrapeException;
-import io.grape.ingest.IngestProgress;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
@@ -33,7 +32,7 @@ final class ExportCursor implements Iterator<Hit> {
 
     private final CollectionClient collection;
     private final Filter filter;
-    private final IngestProgress progress;
+    private final ProgressListener progress;
     private Iterator<Hit> page = Collections.emptyIterator();
     private PointId offset = PointId.of(0);
     private @Nullable CompletableFuture<ScrollPage> pending;
@@ -43,7 +42,7 @@ final class ExportCursor implements Iterator<Hit> {
     private final long total;
     private long count;
 
-    ExportCursor(CollectionClient collection, Filter filter, int groups, long total, IngestProgress progress) {
+    ExportCursor(CollectionClient collection, Filter filter, int groups, long total, ProgressListener progress) {
         this.groups = groups;
         this.total = total;
         this.collection = collection;
@@ -97,7 +96,7 @@ final class ExportCursor implements Iterator<Hit> {
             int bytes =
                     Trees.toCbor(PointCodec.encodePoint(new Point(last.id(), last.vectors(), last.payload()))).length;
             limit = Math.clamp(PAGE_BYTES / bytes, SAFE_PAGE_POINTS, Math.min(MAX_PAGE_POINTS, 4 * limit));
-            progress.update(System.nanoTime(), count / (double) Math.max(total, count), count, 0);
+            progress.onProgress(count / (double) Math.max(total, count), count, 0);
         }
     }
 

@@ -1,15 +1,16 @@
-package io.grape.ingest;
+package io.grape.cli;
 
+import io.grape.ingest.ProgressListener;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Displays an import's progress, throughput and estimated time remaining. Redraws one line on a terminal, and
- * otherwise prints a line every ten seconds. Not thread-safe.
+ * Displays the progress, throughput and remaining time of an import or export. Redraws one line on a terminal,
+ * and otherwise prints a line every ten seconds. Not thread-safe.
  */
-public final class IngestProgress {
+final class ProgressLine implements ProgressListener {
     private static final int BAR_WIDTH = 30;
     private static final long TERMINAL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long PLAIN_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
@@ -26,7 +27,7 @@ public final class IngestProgress {
      * @param isTerminal whether the line can be redrawn in place
      * @param startNs monotonic start time of the import
      */
-    public IngestProgress(PrintWriter out, boolean isTerminal, long startNs) {
+    ProgressLine(PrintWriter out, boolean isTerminal, long startNs) {
         this.out = out;
         this.isTerminal = isTerminal;
         this.startNs = startNs;
@@ -41,7 +42,7 @@ public final class IngestProgress {
      * @param points points committed in this run
      * @param rejected number of rejected rows
      */
-    public void update(long nowNs, double fraction, long points, long rejected) {
+    void update(long nowNs, double fraction, long points, long rejected) {
         if (startFraction < 0) {
             startFraction = fraction;
         }
@@ -60,18 +61,22 @@ public final class IngestProgress {
     }
 
     /** Returns a display for a later phase, with its own rate and remaining time. */
-    IngestProgress nextPhase(long nowNs) {
-        return new IngestProgress(out, isTerminal, nowNs);
+    ProgressLine nextPhase(long nowNs) {
+        return new ProgressLine(out, isTerminal, nowNs);
     }
 
-    /** Prints a line of information. */
-    void note(String line) {
+    @Override
+    public void onProgress(double fraction, long points, long rejected) {
+        update(System.nanoTime(), fraction, points, rejected);
+    }
+
+    @Override
+    public void onNote(String line) {
         out.println(line);
         out.flush();
     }
 
-    /** Formats the progress line. */
-    String formatLine(long nowNs, double fraction, long points, long rejected) {
+    private String formatLine(long nowNs, double fraction, long points, long rejected) {
         double seconds = (nowNs - startNs) / 1e9;
         double completedFraction = fraction - startFraction;
         String eta = completedFraction <= 0
@@ -102,7 +107,7 @@ public final class IngestProgress {
     }
 
     /** Terminates the progress line, if one is being redrawn. */
-    public void finish() {
+    void finish() {
         if (isLineOpen) {
             out.println();
             out.flush();
