@@ -8,13 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection alias}: lists or changes aliases. */
 @Command(
@@ -26,17 +22,7 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  grape collection alias", "  grape collection alias films=films-v2 --drop preview"})
-final class AliasCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class AliasCommand extends ClientCommand {
     @Parameters(
             paramLabel = "ALIAS=COLLECTION",
             converter = Assignment.Converter.class,
@@ -58,7 +44,7 @@ final class AliasCommand implements Callable<Integer> {
                 client.updateAliases(actions);
             }
             Map<String, String> aliases = new TreeMap<>(client.aliases());
-            new ResultPrinter(spec, output)
+            printer()
                     .print(
                             () -> Payloads.of(aliases),
                             () -> aliases.entrySet().stream().map(alias -> alias.getKey() + " -> " + alias.getValue()));

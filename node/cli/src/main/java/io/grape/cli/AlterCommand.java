@@ -8,14 +8,11 @@ import io.grape.model.schema.VectorColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection alter}: changes a collection's schema. */
 @Command(
@@ -30,17 +27,7 @@ import picocli.CommandLine.Spec;
             "  grape collection alter films --index year=integer --drop-index genre",
             "  grape collection alter films --default-ef 256"
         })
-final class AlterCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class AlterCommand extends ClientCommand {
     @Mixin
     private final SchemaOptions additions = new SchemaOptions();
 
@@ -71,8 +58,7 @@ final class AlterCommand implements Callable<Integer> {
             Set<PayloadPath> indexes = collection.schema().indexes().keySet();
             droppedVectors.forEach(vector -> ArgumentException.requireAmong("--drop-vector", vector, vectors));
             paths.forEach(path -> ArgumentException.requireAmong("--drop-index", path, indexes));
-            CollectionReport.describe(
-                    new ResultPrinter(spec, output), client.on(collection).alter(changes));
+            CollectionReport.describe(printer(), client.on(collection).alter(changes));
         }
         return ExitCode.OK;
     }

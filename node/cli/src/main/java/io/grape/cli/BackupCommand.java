@@ -25,11 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** {@code grape backup}: creates, lists, verifies, prunes and restores backups of a running cluster. */
 @Command(name = "backup", mixinStandardHelpOptions = true, description = "Backs up and restores a running cluster.")
-final class BackupCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class BackupCommand extends BaseCommand implements Runnable {
     /** The arguments that all subcommands share. */
     static final class Location {
         @Spec(Spec.Target.MIXEE)

@@ -5,10 +5,8 @@ import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape certs}: issues TLS certificates from a development CA. */
 @Command(
@@ -20,11 +18,7 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  grape certs tls", "  grape certs tls --name db1 --hosts db1.example.org,10.0.0.1"})
-final class CertsCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class CertsCommand extends BaseCommand implements Runnable {
     @Parameters(paramLabel = "DIR", description = "Directory for ca.pem, ca.key, NAME.pem and NAME.key")
     private Path directory = Path.of("");
 
@@ -42,9 +36,7 @@ final class CertsCommand implements Runnable {
     @Override
     public void run() {
         TlsFiles files = DevelopmentCa.issue(directory.toAbsolutePath(), name, hosts);
-        spec.commandLine()
-                .getOut()
-                .printf("tls:%n  certificate: %s%n  key: %s%n  ca: %s%n", files.certificate(), files.key(), files.ca())
+        out().printf("tls:%n  certificate: %s%n  key: %s%n  ca: %s%n", files.certificate(), files.key(), files.ca())
                 .flush();
     }
 }

@@ -14,14 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection changes}: prints a collection's change feed, read from the Raft log of each group. */
 @Command(
@@ -37,18 +33,8 @@ import picocli.CommandLine.Spec;
             "  grape collection changes words --limit 10",
             "  grape collection changes words --group 2 --from 5000 --follow --json"
         })
-final class ChangesCommand implements Callable<Integer> {
+final class ChangesCommand extends ClientCommand {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
 
     @Parameters(paramLabel = "NAME", description = "Collection name")
     private String name = "";
@@ -71,7 +57,7 @@ final class ChangesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         OptionRules.of(spec).positive("--from", "--limit");
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         try (GrapeClient client = options.connect()) {
             CollectionInfo collection = client.collection(name);
             if (group != null && !client.groupIds().contains(group)) {

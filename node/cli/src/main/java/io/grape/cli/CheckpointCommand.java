@@ -7,21 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape checkpoint}: verifies a node's latest checkpoint without modifying it. */
 @Command(
         name = "checkpoint",
         mixinStandardHelpOptions = true,
         description = {"Verifies checkpoints.", "Read-only, and safe to use while the node is running."})
-final class CheckpointCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class CheckpointCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: verify");
@@ -33,13 +27,13 @@ final class CheckpointCommand implements Runnable {
     int verify(@Parameters(paramLabel = "PATH", description = "Node data directory") Path path) {
         try {
             List<StoredCheckpoints.Summary> summaries = StoredCheckpoints.verify(path);
-            spec.commandLine().getOut().println("OK: " + summarize(summaries));
+            out().println("OK: " + summarize(summaries));
             return ExitCode.OK;
         } catch (FaultException ex) {
             if (ex.code() != ErrorCode.DATA_CORRUPT) {
                 throw ex;
             }
-            spec.commandLine().getOut().println("CORRUPT: " + ex.getMessage());
+            out().println("CORRUPT: " + ex.getMessage());
             return ExitCode.CHECK_FAILED;
         }
     }

@@ -17,10 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code grape cluster}: manages a local multi-process cluster for development and evaluation. */
 @Command(
@@ -34,14 +32,10 @@ import picocli.CommandLine.Spec;
             "  grape cluster stop",
             "Nodes listen on the loopback interface. Data is kept across restarts."
         })
-final class ClusterCommand implements Runnable {
+final class ClusterCommand extends BaseCommand implements Runnable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration GREEN_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
 
     /** The {@code --directory} option shared by the subcommands. */
     static final class DirectoryOption {
@@ -98,7 +92,7 @@ final class ClusterCommand implements Runnable {
             cluster.awaitGateways(START_TIMEOUT);
             ClusterRecord.of(cluster).write(directory);
             cluster.leaveRunning();
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             for (int nodeId = 1; nodeId <= nodes; nodeId++) {
                 out.printf(
                         "node %d  %s  http %s  grpc %s  pid %d  log %s%n",
@@ -154,10 +148,8 @@ final class ClusterCommand implements Runnable {
         ClusterRecord cluster = requireCluster(directory);
         int running = cluster.running().size();
         int killed = cluster.stop(STOP_TIMEOUT);
-        spec.commandLine()
-                .getOut()
-                .println("Stopped " + running + (running == 1 ? " node" : " nodes")
-                        + (killed > 0 ? " (" + killed + " timed out and required SIGKILL)" : ""));
+        out().println("Stopped " + running + (running == 1 ? " node" : " nodes")
+                + (killed > 0 ? " (" + killed + " timed out and required SIGKILL)" : ""));
         return killed == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
@@ -174,15 +166,7 @@ final class ClusterCommand implements Runnable {
                 .credentials(ClientOptions.credentials(null))
                 .build();
         try (GrapeClient client = GrapeClient.connect(config)) {
-            ClusterReport report = ClusterReport.afterElections(client);
-            if (output.isJson()) {
-                OutputOptions.print(spec.commandLine().getOut(), report::write);
-            } else {
-                report.print(
-                        spec.commandLine().getOut(),
-                        spec.commandLine().getColorScheme().ansi());
-            }
-            return report.exitCode();
+            return StatusCommand.print(client, spec, output);
         }
     }
 

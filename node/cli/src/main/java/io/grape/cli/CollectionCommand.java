@@ -6,11 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection}: creates, inspects, renames and drops collections. */
 @Command(
@@ -34,11 +32,7 @@ import picocli.CommandLine.Spec;
             "  grape collection list --json",
             "  grape collection drop words --yes"
         })
-final class CollectionCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class CollectionCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
@@ -97,7 +91,7 @@ final class CollectionCommand implements Runnable {
                     spec.commandLine(), "Dropping a collection cannot be undone; pass --yes to confirm");
         }
         int exitCode = withClient(options, client -> client.dropCollection(name));
-        spec.commandLine().getOut().println("Dropped collection " + name);
+        out().println("Dropped collection " + name);
         return exitCode;
     }
 

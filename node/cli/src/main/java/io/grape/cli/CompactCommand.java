@@ -4,13 +4,9 @@ import io.grape.client.GrapeClient;
 import io.grape.client.admin.CompactionResult;
 import io.grape.model.json.Trees;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code grape collection compact}: frees the disk space of deleted and overwritten points. */
@@ -23,17 +19,7 @@ import tools.jackson.databind.JsonNode;
         },
         footerHeading = "%nExamples:%n",
         footer = "  grape collection compact words")
-final class CompactCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class CompactCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
     private String name = "";
 
@@ -41,7 +27,7 @@ final class CompactCommand implements Callable<Integer> {
     public Integer call() {
         try (GrapeClient client = options.connect()) {
             CompactionResult result = client.on(name).compact();
-            new ResultPrinter(spec, output).print(() -> json(result), () -> lines(result));
+            printer().print(() -> json(result), () -> lines(result));
         }
         return ExitCode.OK;
     }

@@ -4,8 +4,6 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code grape completion}: generates a tab completion script for bash and zsh. */
 @Command(
@@ -17,14 +15,10 @@ import picocli.CommandLine.Spec;
             "  source <(./grape completion)",
             "  ./grape completion > ~/.local/share/bash-completion/completions/grape"
         })
-final class CompletionCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class CompletionCommand extends BaseCommand implements Callable<Integer> {
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         out.print(AutoComplete.bash("grape", spec.root().commandLine()));
         out.flush();
         return ExitCode.OK;

@@ -7,11 +7,9 @@ import io.grape.ingest.gvec.WordSetConverter.Selection;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code grape convert}: creates the vector files used by the demo and the benchmarks. Called by
@@ -21,11 +19,7 @@ import picocli.CommandLine.Spec;
         name = "convert",
         mixinStandardHelpOptions = true,
         description = "Converts public datasets to the .gvec vector format.")
-final class ConvertCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class ConvertCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: words or images");
@@ -53,7 +47,7 @@ final class ConvertCommand implements Runnable {
         OptionRules.of(spec.commandLine().getParseResult().subcommand().commandSpec())
                 .positive("--limit");
         String summary = WordSetConverter.convert(source, target, encoding, new Selection(plain, limit));
-        spec.commandLine().getOut().println(summary);
+        out().println(summary);
         return ExitCode.OK;
     }
 
@@ -65,7 +59,7 @@ final class ConvertCommand implements Runnable {
             @Parameters(paramLabel = "LABELS", description = "IDX1 label file") Path labels,
             @Parameters(paramLabel = "TARGET", description = "Output .gvec file") Path target)
             throws IOException {
-        spec.commandLine().getOut().println(ImageSetConverter.convert(images, labels, target));
+        out().println(ImageSetConverter.convert(images, labels, target));
         return ExitCode.OK;
     }
 }

@@ -4,13 +4,10 @@ import io.grape.client.GrapeClient;
 import io.grape.client.collection.CountResult;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.Trees;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection count}: counts points exactly. */
 @Command(
@@ -22,17 +19,7 @@ import picocli.CommandLine.Spec;
             "  grape collection count words --consistency local",
             "  grape collection count films --where \"year < 2000\""
         })
-final class CountCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class CountCommand extends ClientCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
@@ -47,7 +34,7 @@ final class CountCommand implements Callable<Integer> {
         Filter condition = filter.parse();
         try (GrapeClient client = options.connect()) {
             CountResult result = consistency.open(client, name).count(condition);
-            new ResultPrinter(spec, output)
+            printer()
                     .print(
                             () -> Trees.object()
                                     .put("points", result.points())

@@ -5,15 +5,12 @@ import io.grape.model.json.SchemaCodec;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection create}: creates a collection. */
 @Command(
@@ -26,17 +23,7 @@ import picocli.CommandLine.Spec;
             "  grape collection create films --vector plot=384:cosine --vector words=bm25",
             "  grape collection create films --schema schema.json --index year=integer"
         })
-final class CreateCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class CreateCommand extends ClientCommand {
     @Mixin
     private final SchemaOptions additions = new SchemaOptions();
 
@@ -75,7 +62,7 @@ final class CreateCommand implements Callable<Integer> {
                     "Missing vectors: give --dimension and --metric, --vector or --schema ('{}' for none)");
         }
         try (GrapeClient client = options.connect()) {
-            CollectionReport.describe(new ResultPrinter(spec, output), client.createCollection(name, schema));
+            CollectionReport.describe(printer(), client.createCollection(name, schema));
         }
         return ExitCode.OK;
     }

@@ -7,14 +7,10 @@ import io.grape.model.json.Trees;
 import io.grape.model.update.Update;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code grape delete}: deletes points by id or by filter. */
@@ -27,29 +23,12 @@ import tools.jackson.databind.JsonNode;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  grape delete -c words 17 18 19", "  grape delete -c films --where \"year < 1950\""})
-final class DeleteCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class DeleteCommand extends PointsCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
     private final VersionOptions version = new VersionOptions();
-
-    @Option(
-            names = {"-c", "--collection"},
-            required = true,
-            paramLabel = "NAME",
-            description = "Collection name or alias")
-    private String name = "";
 
     @Parameters(
             arity = "0..*",
@@ -64,7 +43,7 @@ final class DeleteCommand implements Callable<Integer> {
         try (GrapeClient client = options.connect()) {
             WriteResult result = client.on(name).update(delete);
             String summary = "Deleted " + result.changed() + (ids.isEmpty() ? "" : " of " + ids.size()) + " points";
-            new ResultPrinter(spec, output).print(() -> json(result), () -> Stream.of(summary));
+            printer().print(() -> json(result), () -> Stream.of(summary));
         }
         return ExitCode.OK;
     }

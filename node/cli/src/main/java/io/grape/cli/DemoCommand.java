@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code grape demo}: runs the demo. Exits with 0 only if no acknowledged write was lost and all exact search results
@@ -26,11 +24,7 @@ import picocli.CommandLine.Spec;
             "Starts a cluster, loads 20,000 word vectors, runs searches, kills the leader under write load, "
                     + "and verifies that every node has every acknowledged write."
         })
-final class DemoCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class DemoCommand extends BaseCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}")
     private int nodes;
 
@@ -75,7 +69,7 @@ final class DemoCommand implements Callable<Integer> {
                 keep,
                 terminal.isPresent(),
                 promptInput);
-        boolean passed = new Demo(settings, spec.commandLine().getOut()).run();
+        boolean passed = new Demo(settings, out()).run();
         return passed ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 }

@@ -6,9 +6,7 @@ import io.grape.transport.driver.DriverThreadingMode;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape driver}: runs a media driver whose response channels can share a node's port. */
 @Command(
@@ -20,11 +18,7 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = "  grape driver /dev/shm/grape")
-final class DriverCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class DriverCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "Aeron directory, as in aeron.directory")
     private Path directory = Path.of("");
 
@@ -35,10 +29,7 @@ final class DriverCommand implements Callable<Integer> {
                 DriverConfig.embedded().withDirectory(directory).withThreadingMode(DriverThreadingMode.DEDICATED);
         try (DriverHandle driver = DriverHandle.forClient(config, 0)) {
             Runtime.getRuntime().addShutdownHook(new Thread(driver::close));
-            spec.commandLine()
-                    .getOut()
-                    .printf("Media driver running in %s%n", directory)
-                    .flush();
+            out().printf("Media driver running in %s%n", directory).flush();
             Thread.currentThread().join();
         }
         return ExitCode.OK;

@@ -11,14 +11,11 @@ import io.grape.model.json.Trees;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape export}: writes a collection's points to a file that {@code grape ingest} reads back exactly. */
 @Command(
@@ -33,17 +30,7 @@ import picocli.CommandLine.Spec;
             "  grape export -c films films.parquet",
             "  grape export -c films old.jsonl.gz --where \"year < 2000\""
         })
-final class ExportCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class ExportCommand extends ClientCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
@@ -66,11 +53,10 @@ final class ExportCommand implements Callable<Integer> {
         } catch (GrapeException unsupported) {
             throw new ArgumentException(String.valueOf(unsupported.getMessage()), unsupported);
         }
-        export.where(filter.parse())
-                .listener(new ProgressLine(spec.commandLine().getErr(), false, System.nanoTime()));
+        export.where(filter.parse()).listener(new ProgressLine(err(), false, System.nanoTime()));
         try (GrapeClient client = options.connect()) {
             long count = export.run(client, collection);
-            new ResultPrinter(spec, output)
+            printer()
                     .print(
                             () -> Trees.object()
                                     .put("file", file.toString())

@@ -7,13 +7,10 @@ import io.grape.model.query.FacetCount;
 import io.grape.model.query.FacetRequest;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection facet}: counts points by the values of a payload field. */
 @Command(
@@ -22,17 +19,7 @@ import picocli.CommandLine.Spec;
         description = {"Counts points by the values of a payload field, most frequent first."},
         footerHeading = "%nExamples:%n",
         footer = {"  grape collection facet films genre --where \"year < 2000\""})
-final class FacetCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class FacetCommand extends ClientCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
@@ -60,7 +47,7 @@ final class FacetCommand implements Callable<Integer> {
                 .limit(limit);
         try (GrapeClient client = options.connect()) {
             List<FacetCount> counts = consistency.open(client, name).facet(request);
-            new ResultPrinter(spec, output)
+            printer()
                     .print(
                             () -> ResultCodec.encodeFacets(counts),
                             () -> counts.stream().map(FacetCommand::line));

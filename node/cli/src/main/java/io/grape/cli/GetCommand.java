@@ -9,14 +9,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -30,29 +26,12 @@ import tools.jackson.databind.node.ObjectNode;
             "  grape get --collection words 17 18 --vectors",
             "  grape get --collection words 6b1f8a0e-3c1d-4f53-9d61-5d0e8f3a9c22 --json"
         })
-final class GetCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class GetCommand extends PointsCommand {
     @Mixin
     private final ProjectionOptions projection = new ProjectionOptions();
 
     @Mixin
     private final ConsistencyOptions consistency = new ConsistencyOptions();
-
-    @Option(
-            names = {"-c", "--collection"},
-            required = true,
-            paramLabel = "NAME",
-            description = "Collection name or alias")
-    private String name = "";
 
     @Parameters(
             arity = "1..*",
@@ -69,7 +48,7 @@ final class GetCommand implements Callable<Integer> {
         try (GrapeClient client = options.connect()) {
             consistency.open(client, name).retrieve(request).forEach(point -> found.put(point.id(), point));
         }
-        new ResultPrinter(spec, output)
+        printer()
                 .print(
                         () -> Trees.array(ids, id -> json(id, found.get(id), format)),
                         () -> ids.stream().map(id -> line(id, found.get(id), format)));

@@ -29,11 +29,9 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import tools.jackson.core.JsonGenerator;
 
@@ -54,11 +52,7 @@ import tools.jackson.core.JsonGenerator;
             "  grape ingest words.npy --collection words --create --metric cosine",
             "  grape ingest words.npy --collection words --resume --max-search-p99 2ms"
         })
-final class IngestCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class IngestCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
@@ -257,12 +251,10 @@ final class IngestCommand implements Callable<Integer> {
         Import prepared = dryRun ? null : prepare();
         try (ImportFiles inputs = ImportFiles.open(files, input.toReadOptions(), System.in)) {
             if (prepared == null) {
-                IngestPreview.print(inputs, spec.commandLine().getOut(), runOptions.json);
+                IngestPreview.print(inputs, out(), runOptions.json);
                 return ExitCode.OK;
             }
-            PrintWriter log = runOptions.json
-                    ? spec.commandLine().getErr()
-                    : spec.commandLine().getOut();
+            PrintWriter log = runOptions.json ? err() : out();
             inputs.describe().forEach(log::println);
             log.flush();
             return ingest(prepared, inputs);
@@ -304,7 +296,7 @@ final class IngestCommand implements Callable<Integer> {
         boolean isTerminal = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
                 .isPresent();
-        ProgressLine progress = new ProgressLine(spec.commandLine().getErr(), isTerminal, System.nanoTime());
+        ProgressLine progress = new ProgressLine(err(), isTerminal, System.nanoTime());
         ClientConfig config = options.config().bulkLoad(throughput.bulk).build();
         IngestResult result;
         try {
@@ -312,7 +304,7 @@ final class IngestCommand implements Callable<Integer> {
         } finally {
             progress.finish();
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (runOptions.json) {
             OutputOptions.print(out, json -> writeJson(result, json));
         } else {

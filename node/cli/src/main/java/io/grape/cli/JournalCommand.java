@@ -7,10 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape journal}: inspects and verifies a node's journal without modifying it. */
 @Command(
@@ -20,11 +18,7 @@ import picocli.CommandLine.Spec;
             "Inspects and verifies a node's journal (write-ahead log).",
             "Read-only, and safe to use while the node is running."
         })
-final class JournalCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class JournalCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: inspect or verify");
@@ -61,10 +55,10 @@ final class JournalCommand implements Runnable {
         boolean isHealthy = true;
         for (Path directory : JournalSet.directories(resolveJournalDirectory(path))) {
             JournalReport report = JournalInspector.inspect(directory);
-            spec.commandLine().getOut().print(report.toText());
+            out().print(report.toText());
             isHealthy &= report.isHealthy();
         }
-        spec.commandLine().getOut().flush();
+        out().flush();
         return isHealthy;
     }
 }

@@ -17,11 +17,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape keys}: manages the API key file configured by {@code security.keys-file}. */
 @Command(
@@ -39,11 +37,7 @@ import picocli.CommandLine.Spec;
             "  GRAPE_API_KEY=grape_reporting_... grape search --collection words --id 17",
             "  grape keys remove reporting --file keys.yaml"
         })
-final class KeysCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class KeysCommand extends BaseCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: add, list or remove");
@@ -85,7 +79,7 @@ final class KeysCommand implements Runnable {
                 ApiKey.generate(name, role, collections == null ? Principal.UNSCOPED : collections, new SecureRandom());
         keys.add(generated.key());
         KeyFile.write(file, keys);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         out.println(generated.token());
         out.flush();
         return ExitCode.OK;
@@ -96,7 +90,7 @@ final class KeysCommand implements Runnable {
             @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file,
             @Mixin OutputOptions output) {
         List<ApiKey> keys = KeyFile.read(file);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (output.isJson()) {
             OutputOptions.print(out, json -> {
                 json.writeStartArray();
@@ -131,11 +125,11 @@ final class KeysCommand implements Runnable {
             throws IOException {
         List<ApiKey> keys = new ArrayList<>(KeyFile.read(file));
         if (!keys.removeIf(key -> key.name().equals(name))) {
-            spec.commandLine().getErr().println("grape: key '" + name + "' not found in " + file);
+            err().println("grape: key '" + name + "' not found in " + file);
             return ExitCode.CHECK_FAILED;
         }
         KeyFile.write(file, keys);
-        spec.commandLine().getOut().println("Removed key " + name);
+        out().println("Removed key " + name);
         return ExitCode.OK;
     }
 }

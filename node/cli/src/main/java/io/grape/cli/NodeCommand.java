@@ -8,10 +8,8 @@ import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape node}: adds, removes and lists cluster nodes. */
 @Command(
@@ -19,11 +17,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Manages cluster membership and replica placement.",
         subcommands = {RemoveNodeCommand.class, DrainCommand.class, ReplaceCommand.class, MoveReplicaCommand.class})
-final class NodeCommand implements Runnable {
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
+final class NodeCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {
@@ -46,9 +40,7 @@ final class NodeCommand implements Runnable {
         try (GrapeClient client = options.connect()) {
             client.admin().addNode(nodeId, endpoint);
         }
-        spec.commandLine()
-                .getOut()
-                .println("Node " + nodeId + " is joining at " + endpoint + ". Check progress with 'grape node list'.");
+        out().println("Node " + nodeId + " is joining at " + endpoint + ". Check progress with 'grape node list'.");
         return ExitCode.OK;
     }
 
@@ -56,7 +48,7 @@ final class NodeCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Lists replica placement and each node's replication progress.")
     int list(@Mixin ClientOptions options) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         int exitCode = ExitCode.OK;
         try (GrapeClient client = options.connect()) {
             ReplicaProgress.print(out, client.admin().placement());

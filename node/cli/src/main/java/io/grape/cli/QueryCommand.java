@@ -9,14 +9,11 @@ import io.grape.model.query.GroupsRequest;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code grape query}: runs a query given as JSON. */
@@ -33,34 +30,17 @@ import tools.jackson.databind.JsonNode;
             "  grape query -c films '{\"query\": {\"recommend\": {\"positive\": [1, 2]}}}'",
             "  grape query -c films hybrid.json --where \"year < 2000\" --explain"
         })
-final class QueryCommand implements Callable<Integer> {
+final class QueryCommand extends PointsCommand {
     private static final List<String> STAGE_MEMBERS =
             List.of("query", "prefetch", "using", "filter", "params", "score_threshold", "limit", "lookup_from");
     private static final List<String> RESULT_MEMBERS = List.of("offset", "with_payload", "with_vector");
     private static final List<String> GROUP_MEMBERS = List.of("group_by", "group_size", "with_lookup");
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
 
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
     private final ConsistencyOptions consistency = new ConsistencyOptions();
-
-    @Option(
-            names = {"-c", "--collection"},
-            required = true,
-            paramLabel = "NAME",
-            description = "Collection name or alias")
-    private String name = "";
 
     @Parameters(paramLabel = "JSON", description = "The query")
     private String json = "";
@@ -77,7 +57,7 @@ final class QueryCommand implements Callable<Integer> {
                 ? ArgumentException.parsing("query", () -> ReadCodec.decodeGroups(body, request))
                 : null;
         OptionRules.of(spec).noEffectIf(grouped != null, "with group_by", "--explain");
-        ResultPrinter printer = new ResultPrinter(spec, output);
+        ResultPrinter printer = printer();
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = consistency.open(client, name);
             if (grouped == null) {

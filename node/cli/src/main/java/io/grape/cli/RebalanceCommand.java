@@ -10,9 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code grape rebalance}: plans, runs and monitors shard migrations between groups. */
 @Command(
@@ -38,17 +36,7 @@ final class RebalanceCommand {
     private static final int METADATA_GROUP_ID = 0;
 
     /** Base class for subcommands that send one request and print the resulting rebalance state. */
-    abstract static class PlanSubcommand implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // injected by picocli
-        private CommandSpec spec;
-
-        @Mixin
-        private final ClientOptions options = new ClientOptions();
-
-        @Mixin
-        private final OutputOptions output = new OutputOptions();
-
+    abstract static class PlanSubcommand extends ClientCommand {
         abstract Rebalance execute(ShardAdmin shards);
 
         void print(PrintWriter out, Rebalance rebalance, GrapeClient client) {
@@ -57,7 +45,7 @@ final class RebalanceCommand {
 
         @Override
         public Integer call() {
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             try (GrapeClient client = options.connect()) {
                 Rebalance rebalance = execute(client.shards());
                 if (output.isJson()) {
@@ -170,11 +158,7 @@ final class RebalanceCommand {
             name = "move",
             mixinStandardHelpOptions = true,
             description = "Starts migrating one shard to another group.")
-    static final class Move implements Callable<Integer> {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // injected by picocli
-        private CommandSpec spec;
-
+    static final class Move extends BaseCommand implements Callable<Integer> {
         @Mixin
         private final ClientOptions options = new ClientOptions();
 
@@ -189,7 +173,7 @@ final class RebalanceCommand {
             try (GrapeClient client = options.connect()) {
                 client.shards().move(shard, groupId);
             }
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             out.printf(
                     Locale.ROOT,
                     "Migrating shard %d to group %d. Check progress with 'grape rebalance status'.%n",

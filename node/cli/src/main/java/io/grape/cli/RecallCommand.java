@@ -14,17 +14,14 @@ import io.grape.model.schema.VectorSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection recall}: compares approximate with exact search and recommends an ef. */
 @Command(
@@ -40,18 +37,8 @@ import picocli.CommandLine.Spec;
             "  grape collection recall words",
             "  grape collection recall words -k 100 --target 0.99 --queries queries.jsonl"
         })
-final class RecallCommand implements Callable<Integer> {
+final class RecallCommand extends ClientCommand {
     private static final int PROGRESS_INTERVAL_SECONDS = 10;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
 
     @Mixin
     private final FilterOptions filter = new FilterOptions();
@@ -116,8 +103,7 @@ final class RecallCommand implements Callable<Integer> {
             RecallMeter meter = new RecallMeter(collection, using, condition, k);
             RecallReport report = meter.run(
                     sampled ? QuerySampler.sample(collection, using, samples) : vectors, sampled, efs, target);
-            new ResultPrinter(spec, output)
-                    .print(() -> report.json(this::alterCommand), () -> report.lines(this::alterCommand).stream());
+            printer().print(() -> report.json(this::alterCommand), () -> report.lines(this::alterCommand).stream());
             return report.reachesTarget() ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }
@@ -148,9 +134,7 @@ final class RecallCommand implements Callable<Integer> {
                 return;
             }
             if (second % PROGRESS_INTERVAL_SECONDS == 0) {
-                spec.commandLine()
-                        .getErr()
-                        .printf(Locale.ROOT, "Waiting for %,d vectors to be indexed%n", state.unindexedVectors());
+                err().printf(Locale.ROOT, "Waiting for %,d vectors to be indexed%n", state.unindexedVectors());
             }
             TimeUnit.SECONDS.sleep(1);
         }

@@ -13,10 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape recover}: turns a damaged node, or the survivor of a permanent loss of quorum, into a new cluster. */
 @Command(
@@ -26,11 +24,7 @@ import picocli.CommandLine.Spec;
             "Salvages a stopped node into a new single-node cluster, after damage or a permanent loss of quorum.",
             "Copies every point that can be verified. Exits with 1 if the new directory is usable but may lack data."
         })
-final class RecoverCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+final class RecoverCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "PATH", description = "Data directory of the stopped node; not modified")
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path source;
@@ -66,7 +60,7 @@ final class RecoverCommand implements Callable<Integer> {
             throw new GrapeException(ErrorCode.DATA_LOCKED, source + " is in use by a running node: stop it first");
         }
         ClusterRecovery.Result result = ClusterRecovery.recover(source, origin, data, soleNodeId);
-        print(result, soleNodeId, spec.commandLine().getOut());
+        print(result, soleNodeId, out());
         return result.losses().isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 

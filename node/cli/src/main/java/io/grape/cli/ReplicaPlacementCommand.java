@@ -7,15 +7,9 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Base class for commands that change replica placement and optionally wait for the change to complete. */
-abstract class ReplicaPlacementCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
+abstract class ReplicaPlacementCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
@@ -80,9 +74,5 @@ abstract class ReplicaPlacementCommand implements Callable<Integer> {
      */
     final int incompleteExitCode() {
         return waitSeconds() > 0 ? ExitCode.UNAVAILABLE : ExitCode.OK;
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
     }
 }

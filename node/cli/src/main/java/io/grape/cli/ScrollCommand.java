@@ -4,15 +4,12 @@ import io.grape.client.GrapeClient;
 import io.grape.model.PointId;
 import io.grape.model.query.Hit;
 import io.grape.model.query.ScrollRequest;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape collection scroll}: lists a collection's points, in ascending id order. */
 @Command(
@@ -27,18 +24,8 @@ import picocli.CommandLine.Spec;
             "  grape collection scroll films --where \"year < 2000\" --limit 20",
             "  grape collection scroll words --vectors --json > words.jsonl"
         })
-final class ScrollCommand implements Callable<Integer> {
+final class ScrollCommand extends ClientCommand {
     private static final int MAX_PAGE_SIZE = 100;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
 
     @Mixin
     private final FilterOptions filter = new FilterOptions();
@@ -74,7 +61,7 @@ final class ScrollCommand implements Callable<Integer> {
                 .limit(Math.clamp(limit, 1, MAX_PAGE_SIZE))
                 .withPayload(format.payload())
                 .withVectors(format.vectors());
-        ResultPrinter printer = new ResultPrinter(spec, output);
+        ResultPrinter printer = printer();
         try (GrapeClient client = options.connect()) {
             long remaining = limit;
             for (Hit point : consistency.open(client, name).scrollAll(request)) {

@@ -17,14 +17,11 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code grape search}: finds the best matches for a vector, a stored point or a text. */
 @Command(
@@ -40,17 +37,7 @@ import picocli.CommandLine.Spec;
             "  grape search -c films --vector 1,0,0.1 --where \"year < 2000\" --json",
             "  grape search -c films --text \"space horror\" --fields title"
         })
-final class SearchCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class SearchCommand extends PointsCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
@@ -59,13 +46,6 @@ final class SearchCommand implements Callable<Integer> {
 
     @Mixin
     private final ConsistencyOptions consistency = new ConsistencyOptions();
-
-    @Option(
-            names = {"-c", "--collection"},
-            required = true,
-            paramLabel = "NAME",
-            description = "Collection name or alias")
-    private String name = "";
 
     @ArgGroup(exclusive = true, multiplicity = "1")
     private Target target = new Target();
@@ -164,7 +144,7 @@ final class SearchCommand implements Callable<Integer> {
                     .scoreThreshold(minScore)
                     .withPayload(format.payload())
                     .withVectors(format.vectors());
-            new ResultPrinter(spec, output).hits(request, collection.query(request), explain);
+            printer().hits(request, collection.query(request), explain);
         }
         return ExitCode.OK;
     }
@@ -204,7 +184,7 @@ final class SearchCommand implements Callable<Integer> {
         Vector stored = found.isEmpty() ? null : found.getFirst().vectors().get(vectorName);
         if (stored == null) {
             String reason = found.isEmpty() ? " not found" : " has no vector '" + vectorName + "'";
-            spec.commandLine().getErr().println("grape: point " + target.id + reason + " in collection '" + name + "'");
+            err().println("grape: point " + target.id + reason + " in collection '" + name + "'");
         }
         return stored;
     }

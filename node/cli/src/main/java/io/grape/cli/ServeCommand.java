@@ -18,10 +18,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code grape serve}: runs a node until SIGTERM, SIGINT or a failure. */
 @Command(
@@ -32,14 +30,10 @@ import picocli.CommandLine.Spec;
             "Without --config or --join, starts a single-node cluster on the loopback interface. "
                     + "Stop it with Ctrl-C or SIGTERM."
         })
-final class ServeCommand implements Callable<Integer> {
+final class ServeCommand extends BaseCommand implements Callable<Integer> {
     static final String NAME = "serve";
 
     private static final Set<String> WILDCARD_HOSTS = Set.of("0.0.0.0", "::", "[::]");
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
 
     @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file")
     private @Nullable Path configFile;
@@ -157,19 +151,17 @@ final class ServeCommand implements Callable<Integer> {
         OptionRules.of(spec)
                 .noEffectIf(config.members().size() == 1, "on a single node", "--unsafe-bootstrap-with-quorum");
         if (printConfig) {
-            spec.commandLine().getOut().print(ConfigPrinter.print(config));
-            spec.commandLine().getOut().flush();
+            out().print(ConfigPrinter.print(config));
+            out().flush();
             return ExitCode.OK;
         }
         if (hasWildcardHost()) {
-            spec.commandLine()
-                    .getErr()
-                    .println("--host " + host + " applies to HTTP and gRPC. The UDP port listens on "
-                            + config.bindEndpoint() + ".");
-            spec.commandLine().getErr().flush();
+            err().println("--host " + host + " applies to HTTP and gRPC. The UDP port listens on "
+                    + config.bindEndpoint() + ".");
+            err().flush();
         }
         exitWithParent();
-        return NodeRunner.run(config, bootstrapPolicy(), spec.commandLine().getOut());
+        return NodeRunner.run(config, bootstrapPolicy(), out());
     }
 
     /** Returns the node's configuration, after preparing an empty data directory to join or rejoin a cluster. */
@@ -263,9 +255,7 @@ final class ServeCommand implements Callable<Integer> {
 
     private BootstrapPolicy bootstrapPolicy() {
         if (bootstrapWithQuorum) {
-            spec.commandLine()
-                    .getErr()
-                    .println(
+            err().println(
                             "WARNING: --unsafe-bootstrap-with-quorum lets this node vote before it has contacted all members. "
                                     + "Data previously stored by this node or by a missing member will be lost.");
         }

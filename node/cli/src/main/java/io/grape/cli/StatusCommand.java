@@ -1,11 +1,8 @@
 package io.grape.cli;
 
 import io.grape.client.GrapeClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code grape status}: prints cluster health and the state of each group and node. Succeeds only if the health is
@@ -24,29 +21,24 @@ import picocli.CommandLine.Spec;
             "  grape status --endpoints localhost:9410",
             "  grape status --json | jq -r '.nodes[] | select(.lag > 1000) | .node'"
         })
-final class StatusCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class StatusCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (GrapeClient client = options.connect()) {
-            ClusterReport report = ClusterReport.afterElections(client);
-            if (output.isJson()) {
-                OutputOptions.print(spec.commandLine().getOut(), report::write);
-            } else {
-                report.print(
-                        spec.commandLine().getOut(),
-                        spec.commandLine().getColorScheme().ansi());
-            }
-            return report.exitCode();
+            return print(client, spec, output);
         }
+    }
+
+    /** Prints the status of a cluster and returns the exit code for its health. */
+    static int print(GrapeClient client, CommandSpec command, OutputOptions output) {
+        ClusterReport report = ClusterReport.afterElections(client);
+        if (output.isJson()) {
+            OutputOptions.print(command.commandLine().getOut(), report::write);
+        } else {
+            report.print(
+                    command.commandLine().getOut(),
+                    command.commandLine().getColorScheme().ansi());
+        }
+        return report.exitCode();
     }
 }

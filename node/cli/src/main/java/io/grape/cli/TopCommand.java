@@ -8,9 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code grape top}: periodically prints the cluster status and commit rate. */
 @Command(
@@ -19,13 +17,9 @@ import picocli.CommandLine.Spec;
         description = "Shows live cluster status and commit rate.",
         footerHeading = "%nExamples:%n",
         footer = {"  grape top --interval 5", "  grape top --iterations 3 > status.txt"})
-final class TopCommand implements Callable<Integer> {
+final class TopCommand extends BaseCommand implements Callable<Integer> {
     /** ANSI sequences that move the cursor home (CUP) and clear the screen (ED). */
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
 
     @Mixin
     private final ClientOptions options = new ClientOptions();
@@ -49,7 +43,7 @@ final class TopCommand implements Callable<Integer> {
                 .positive("--interval")
                 .notNegative("--iterations")
                 .noEffectIf(iterations == 1, "with --iterations 1", "--interval");
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         Ansi ansi = spec.commandLine().getColorScheme().ansi();
         try (GrapeClient client = options.connect()) {
             long previousCommitted = -1;

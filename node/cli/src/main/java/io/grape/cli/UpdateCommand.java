@@ -8,16 +8,13 @@ import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code grape update}: changes payloads and vectors, or applies a batch of operations. */
 @Command(
@@ -34,29 +31,12 @@ import picocli.CommandLine.Spec;
             "  grape update -c films 7 --increment views=1 --unset draft --if-version 12",
             "  grape update -c films --batch operations.json"
         })
-final class UpdateCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class UpdateCommand extends PointsCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
     private final VersionOptions version = new VersionOptions();
-
-    @Option(
-            names = {"-c", "--collection"},
-            required = true,
-            paramLabel = "NAME",
-            description = "Collection name or alias")
-    private String name = "";
 
     @Parameters(
             arity = "0..*",
@@ -82,7 +62,7 @@ final class UpdateCommand implements Callable<Integer> {
             String summary = operations.size() == 1
                     ? "Updated " + result.changed() + " points"
                     : "Applied " + operations.size() + " operations, which made " + result.changed() + " changes";
-            new ResultPrinter(spec, output).written(result, summary);
+            printer().written(result, summary);
         }
         return ExitCode.OK;
     }

@@ -9,13 +9,10 @@ import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.update.Update;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -34,29 +31,12 @@ import tools.jackson.databind.node.ObjectNode;
             "  grape upsert -c films '{\"id\": 7, \"vector\": [1, 0, 0], \"payload\": {\"a\": 1}}'",
             "  grape upsert -c films points.jsonl --mode insert_only"
         })
-final class UpsertCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // injected by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private final ClientOptions options = new ClientOptions();
-
-    @Mixin
-    private final OutputOptions output = new OutputOptions();
-
+final class UpsertCommand extends PointsCommand {
     @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
     private final VersionOptions version = new VersionOptions();
-
-    @Option(
-            names = {"-c", "--collection"},
-            required = true,
-            paramLabel = "NAME",
-            description = "Collection name or alias")
-    private String name = "";
 
     @Parameters(
             paramLabel = "JSON",
@@ -76,7 +56,7 @@ final class UpsertCommand implements Callable<Integer> {
             WriteResult result = client.on(name).update(upsert);
             String summary = "Inserted " + result.inserted() + " and replaced " + result.replaced() + " of "
                     + points.size() + " points";
-            new ResultPrinter(spec, output).written(result, summary);
+            printer().written(result, summary);
         }
         return ExitCode.OK;
     }

@@ -1,0 +1,17 @@
+package io.grape.cli;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+
+/** A command that connects to a cluster and prints its result as text or JSON. */
+abstract class ClientCommand extends BaseCommand implements Callable<Integer> {
+    @Mixin
+    final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    final OutputOptions output = new OutputOptions();
+
+    final ResultPrinter printer() {
+        return new ResultPrinter(spec, output);
+    }
+}
