@@ -1,10 +1,6 @@
 package io.grape.cli;
 
-import com.github.luben.zstd.ZstdOutputStream;
 import io.grape.client.GrapeClient;
-import io.grape.client.collection.CollectionInfo;
-import io.grape.ingest.format.ExportFile;
-import io.grape.model.filter.Filter;
 import io.grape.codecs.GrapeException;
 import io.grape.ingest.Export;
 import io.grape.model.json.Trees;

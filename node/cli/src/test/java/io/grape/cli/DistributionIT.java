@@ -109,6 +109,7 @@ class DistributionIT {
             String output = Files.readString(log);
             assertThat(exited).as("%s", output).isTrue();
             assertThat(process.exitValue()).as("%s", output).isZero();
+            assertThat(output).doesNotContainPattern(QuietCommandsTest.JVM_WARNING);
             return output;
         } finally {
             process.destroy();

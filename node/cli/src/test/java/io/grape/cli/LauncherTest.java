@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher in a skeleton repository with a stub JDK that prints its arguments. */
@@ -59,10 +60,34 @@ class LauncherTest {
 
         assertThat(outcome.exitCode()).isEqualTo(JAVA_EXIT_CODE);
         assertThat(outcome.output())
-                .contains("<@" + root.resolve("bin/jvm-flags") + ">\n")
+                .contains("<--enable-native-access=ALL-UNNAMED>\n", ".simd.*::load>\n")
                 .contains("<-Xmx512m>\n")
                 .contains("<-Dgrape.home=" + root + ">\n")
                 .endsWith("<io.grape.cli.GrapeCli>\n<get>\n<--collection>\n<two words>\n<*>\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "serve, true",
+        "serve --config a, true",
+        "aot-cache, true",
+        "bench micro, true",
+        "simulate, true",
+        "'', false",
+        "status, false",
+        "serv, false",
+        "help serve, false",
+        "serve --port 1 -h, false",
+        "aot-cache -V, false",
+        "bench --help, false",
+        "cluster start, false"
+    })
+    void onlyNodesAndBenchmarksEnableTheVectorApi(String command, boolean isEnabled) throws Exception {
+        String[] arguments = command.isEmpty() ? new String[0] : command.split(" ", -1);
+        Outcome outcome = launch(root.resolve("grape"), arguments);
+        assertThat(outcome.exitCode()).isEqualTo(JAVA_EXIT_CODE);
+        assertThat(outcome.output().contains("<--add-modules=jdk.incubator.vector>"))
+                .isEqualTo(isEnabled);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.grape.backup;
 
 import io.grape.backup.BackupStatus.State;
-import io.grape.client.bulk.EncodedRow;
 import io.grape.client.RowTransfer;
+import io.grape.client.bulk.EncodedRow;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;

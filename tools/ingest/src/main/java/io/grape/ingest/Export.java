@@ -1,8 +1,8 @@
 package io.grape.ingest;
 
 import com.github.luben.zstd.ZstdOutputStream;
-import io.grape.client.collection.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.ExportFile;
