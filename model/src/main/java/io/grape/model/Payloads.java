@@ -26,6 +26,9 @@ public final class Payloads {
     /** Maximum number of objects and arrays in a payload. Each takes up to 200 bytes of heap when parsed. */
     public static final int MAX_CONTAINERS = 250_000;
 
+    /** Stored text up to this size cannot exceed the parser's limits on keys and numbers. */
+    public static final int ALWAYS_READABLE_BYTES = 1000;
+
     private static final JsonMapper JSON = new JsonMapper();
     private static final Parsers PARSERS = Parsers.json();
 
@@ -153,6 +156,46 @@ public final class Payloads {
         return payload.isEmpty() ? new byte[0] : JSON.writeValueAsBytes(payload);
     }
 
+    /** Returns the length in bytes of a value as compact UTF-8 JSON, without writing it. */
+    public static long size(JsonNode value) {
+        if (!value.isContainer()) {
+            return value.isString()
+                    ? quotedSize(value.stringValue())
+                    : value.asString("null").length();
+        }
+        long commas = Math.max(0, value.size() - 1);
+        long bytes = "[]".length() + commas;
+        for (Map.Entry<String, JsonNode> member : value.properties()) {
+            bytes += quotedSize(member.getKey()) + ":".length() + size(member.getValue());
+        }
+        for (int i = 0; value.isArray() && i < value.size(); i++) {
+            bytes += size(value.get(i));
+        }
+        return bytes;
+    }
+
+    private static long quotedSize(String text) {
+        long bytes = 2;
+        int index = 0;
+        while (index < text.length()) {
+            int codePoint = text.codePointAt(index);
+            bytes += escapedSize(codePoint);
+            index += Character.charCount(codePoint);
+        }
+        return bytes;
+    }
+
+    /** See RFC 8259, section 7, and RFC 3629, section 3. */
+    private static int escapedSize(int codePoint) {
+        if (codePoint < ' ' || (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE)) {
+            return "\b\t\n\f\r".indexOf(codePoint) >= 0 ? 2 : 6;
+        }
+        if (codePoint < 0x80 && codePoint != '"' && codePoint != '\\') {
+            return 1;
+        }
+        return codePoint < 0x800 ? 2 : 2 + Character.charCount(codePoint);
+    }
+
     /**
      * Returns the stored form, after checking that {@link #parse} can read it.
      *
@@ -172,9 +215,11 @@ public final class Payloads {
         };
         JSON.writeValue(out, payload);
         byte[] json = out.toByteArray();
-        try (JsonParser parser = PARSERS.open(json, 0, json.length)) {
-            parser.nextToken();
-            parser.skipChildren();
+        if (json.length > ALWAYS_READABLE_BYTES) {
+            try (JsonParser parser = PARSERS.open(json, 0, json.length)) {
+                parser.nextToken();
+                parser.skipChildren();
+            }
         }
         return json;
     }

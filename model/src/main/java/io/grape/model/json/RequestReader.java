@@ -7,7 +7,6 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.io.NumberInput;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -159,19 +158,17 @@ public final class RequestReader {
             if (count == components.length) {
                 components = Arrays.copyOf(components, Math.max(MIN_CAPACITY, 2 * count));
             }
-            // Rounds twice, like Input.float32. A number that is too large becomes infinite, which Vector rejects.
-            components[count++] = (float) float64(token);
+            components[count++] = float32(token);
         }
         return new PackedArray.Components(Arrays.copyOf(components, count));
     }
 
-    private double float64(JsonToken token) {
+    /** Rounds twice, like {@link Input#float32}. A number that is too large becomes infinite, which a vector rejects. */
+    private float float32(JsonToken token) {
         if (token == JsonToken.VALUE_NUMBER_INT || parser instanceof CBORParser) {
-            return parser.getDoubleValue();
+            return (float) parser.getDoubleValue();
         }
-        // Unlike getDoubleValue, this creates no string.
-        return NumberInput.parseDouble(
-                parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength(), true);
+        return FloatParser.parse(parser.getStringCharacters(), parser.getStringOffset(), parser.getStringLength());
     }
 
     private PackedArray leadingIndices() {

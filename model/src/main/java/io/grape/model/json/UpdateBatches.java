@@ -48,7 +48,7 @@ public final class UpdateBatches {
 
     /** Returns an upper bound on the bytes that a point adds to an operation, without encoding its vectors. */
     public static int maxSize(Point point) {
-        long bytes = (long) MEMBER_NAMES_BYTES + maxSize(point.id()) + Payloads.toBytes(point.payload()).length;
+        long bytes = (long) MEMBER_NAMES_BYTES + maxSize(point.id()) + Payloads.size(point.payload());
         for (Map.Entry<String, Vector> named : point.vectors().entrySet()) {
             bytes += HEADER_BYTES + (long) BYTES_PER_CHAR * named.getKey().length() + maxSize(named.getValue());
         }

@@ -115,7 +115,16 @@ public final class Updates {
         switch (unconditional(update)) {
             case Update.SetPayload set -> storedForm("a selected point", set.payload());
             case Update.OverwritePayload overwrite -> storedForm("a selected point", overwrite.payload());
-            default -> points(update).forEach(point -> storedForm("point " + point.id(), point.payload()));
+            default -> points(update).forEach(Updates::checkPayload);
+        }
+    }
+
+    private static void checkPayload(Point point) {
+        if (Payloads.size(point.payload()) > Payloads.ALWAYS_READABLE_BYTES) {
+            storedForm("point " + point.id(), point.payload());
+        } else {
+            // The caller may have changed the payload since it created the point.
+            Payloads.check(point.payload());
         }
     }
 

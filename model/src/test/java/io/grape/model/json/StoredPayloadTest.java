@@ -9,6 +9,7 @@ import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
 import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
@@ -40,6 +41,23 @@ class StoredPayloadTest {
         payload.put("c", 2).remove("b");
 
         assertThat(response()).isEqualTo("{\"id\":1,\"payload\":{\"a\":1,\"c\":2}}");
+    }
+
+    @Test
+    void sizeIsTheLengthOfTheStoredForm() {
+        payload.putArray("c")
+                .add(-1.5e-9)
+                .add(0.1f)
+                .add(Long.MIN_VALUE)
+                .add(true)
+                .addNull()
+                .addObject();
+        for (char c = 0; c < 0x810; c++) {
+            payload.put("key" + c, "" + c);
+        }
+        payload.put("🍇" + Character.MIN_LOW_SURROGATE, new BigDecimal("1e30"));
+
+        assertThat(Payloads.size(payload)).isEqualTo(Payloads.toBytes(payload).length);
     }
 
     private String response() {
