@@ -13,7 +13,9 @@ import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +27,19 @@ import org.jspecify.annotations.Nullable;
  * of a scalar or oneof wins, messages are merged, and repeated numbers may be packed or not. Immutable once parsed.
  */
 final class RequestMessage {
+    /** A descriptor creates a new list on every call. */
+    private static final Map<Descriptor, List<FieldDescriptor>> FIELDS = new ConcurrentHashMap<>();
+
     private final Descriptor type;
+    private final List<FieldDescriptor> fields;
 
     /** By field index. Repeated floats are a {@link FloatBuffer}, and repeated uint32 an {@link IntArrayList}. */
     private final @Nullable Object[] values;
 
     private RequestMessage(Descriptor type) {
         this.type = type;
-        values = new Object[type.toProto().getFieldCount()];
+        fields = FIELDS.computeIfAbsent(type, key -> List.copyOf(key.getFields()));
+        values = new Object[fields.size()];
     }
 
     /** Parses a message whose fields, wire types and depth {@link RequestScanner} has accepted. */
@@ -123,6 +130,10 @@ final class RequestMessage {
 
     Descriptor type() {
         return type;
+    }
+
+    List<FieldDescriptor> fields() {
+        return fields;
     }
 
     FieldDescriptor field(String name) {

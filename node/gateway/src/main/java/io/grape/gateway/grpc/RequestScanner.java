@@ -9,7 +9,6 @@ import io.grape.gateway.core.Backend;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import java.io.IOException;
-import java.util.BitSet;
 
 /** Inspects a serialized request before it is parsed, because two bytes on the wire can become hundreds on the heap. */
 final class RequestScanner {
@@ -37,12 +36,12 @@ final class RequestScanner {
     private static long scan(CodedInputStream in, Descriptor type, int depth, boolean isWrite) throws IOException {
         Checks.range("nesting depth of messages", depth, 1, MAX_DEPTH);
         long bytes = HEAP_PER_MESSAGE;
-        BitSet seen = new BitSet();
+        long seen = 0;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             int wireType = WireFormat.getTagWireType(tag);
             if (isWrite && field != null && !field.isRepeated()) {
-                checkFirstValue(field, seen);
+                seen = checkFirstValue(field, seen);
             }
             if (field != null && field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
                 int length = in.readRawVarint32();
@@ -73,14 +72,19 @@ final class RequestScanner {
         };
     }
 
-    /** @param seen indexes of the fields that have a value; the first field of a oneof stands for all of them */
-    private static void checkFirstValue(FieldDescriptor field, BitSet seen) {
+    /**
+     * Returns {@code seen} with the field added.
+     *
+     * @param seen a bit for the index of each field that has a value; the first field of a oneof stands for all of them
+     */
+    private static long checkFirstValue(FieldDescriptor field, long seen) {
         OneofDescriptor union = field.getRealContainingOneof();
         int index = (union == null ? field : union.getField(0)).getIndex();
-        if (seen.get(index)) {
+        assert index < Long.SIZE : field;
+        if ((seen & (1L << index)) != 0) {
             throw ModelException.malformed(field.getContainingType().getName() + " has several values for "
                     + (union == null ? field.getName() : union.getName()) + "; set only one");
         }
-        seen.set(index);
+        return seen | (1L << index);
     }
 }

@@ -100,7 +100,7 @@ public final class RequestTrees {
     }
 
     private static JsonNode unionOrObject(RequestMessage message) {
-        List<FieldDescriptor> fields = message.type().getFields();
+        List<FieldDescriptor> fields = message.fields();
         boolean isUnion = !fields.isEmpty() && fields.getFirst().getRealContainingOneof() != null;
         if (isUnion || RestNames.isWrapper(message.type())) {
             FieldDescriptor variant = variant(message);
@@ -113,7 +113,7 @@ public final class RequestTrees {
 
     /** Returns the field that is set in a union, or the only field of a wrapper. */
     private static FieldDescriptor variant(RequestMessage message) {
-        FieldDescriptor first = message.type().getFields().getFirst();
+        FieldDescriptor first = message.fields().getFirst();
         Descriptors.OneofDescriptor union = first.getRealContainingOneof();
         if (union == null) {
             return first;
@@ -128,7 +128,7 @@ public final class RequestTrees {
 
     private static ObjectNode object(RequestMessage message) {
         ObjectNode tree = Trees.object();
-        for (FieldDescriptor field : message.type().getFields()) {
+        for (FieldDescriptor field : message.fields()) {
             if (!message.has(field) && field.hasPresence()) {
                 continue;
             }
@@ -167,10 +167,11 @@ public final class RequestTrees {
         List<Object> elements = message.list(field);
         if (field.isMapField()) {
             ObjectNode map = Trees.object();
-            List<FieldDescriptor> keyAndValue = field.getMessageType().getFields();
             for (Object element : elements) {
                 RequestMessage entry = (RequestMessage) element;
-                map.set((String) entry.get(keyAndValue.getFirst()), field(entry, keyAndValue.getLast()));
+                map.set(
+                        (String) entry.get(entry.fields().getFirst()),
+                        field(entry, entry.fields().getLast()));
             }
             return map;
         }

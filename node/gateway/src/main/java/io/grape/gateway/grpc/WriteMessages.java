@@ -34,7 +34,7 @@ final class WriteMessages {
             case "UpdateCollection" -> checkMergedValues(message, "metadata");
             default -> {}
         }
-        for (FieldDescriptor field : message.type().getFields()) {
+        for (FieldDescriptor field : message.fields()) {
             if (message.has(field) && field.getType() == FieldDescriptor.Type.MESSAGE) {
                 List<Object> children = field.isRepeated() ? message.list(field) : List.of(message.get(field));
                 children.forEach(child -> check((RequestMessage) child));
