@@ -160,11 +160,11 @@ public final class StoresBenchmark extends ClusterBenchmark {
     }
 
     private void measureIdle(BenchCluster cluster) throws IOException {
-        cluster.awaitQuiet();
         cluster.fetch(1, "/collections");
+        cluster.awaitQuiet();
         BenchCluster.pause(seconds);
         Report idle = new Report("An empty node after one REST request")
-                .metadata("measured", 2 * seconds + " s, from " + seconds + " s after the request");
+                .metadata("measured", 2 * seconds + " s, from " + seconds + " s after startup work ended");
         idle.row("idle node")
                 .lower("CPU % of a core", 1, cluster.cpuPercent(2 * seconds)[0])
                 .lower("resident MiB", 0, cluster.usage(1).residentBytes() / ProcStat.MIB);
