@@ -64,6 +64,7 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
             return null;
         }
         store.execute("CREATE EXTENSION vector");
+        store.connections.close(); // the driver has cached that the vector type is unknown
         store.execute("CREATE TABLE points (id bigint PRIMARY KEY, embedding vector(" + set.dimension()
                 + "), payload jsonb)");
         return store;
