@@ -18,7 +18,6 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -84,10 +83,10 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     private static NettyServerBuilder configure(GatewaySettings settings) {
-        ThreadFactory threads = Thread.ofVirtual().name("grape-grpc-call").factory();
+        // UnaryHandler leaves the event loop once per call. An executor would do so for each of its events.
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(settings.host(), settings.grpcPort()))
-                .executor(task -> threads.newThread(task).start())
+                .directExecutor()
                 .maxInboundMessageSize(settings.limits().maxBodyBytes())
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
                 .handshakeTimeout(settings.limits().clientTimeout().toMillis(), TimeUnit.MILLISECONDS)

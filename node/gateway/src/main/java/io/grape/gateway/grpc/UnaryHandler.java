@@ -24,16 +24,22 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Admits, parses, executes and answers one call. The callbacks run one at a time on virtual threads. */
+/** Admits, parses, executes and answers one call. The callbacks run on the event loop and must not block. */
 final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
+    private static final ThreadFactory THREADS =
+            Thread.ofVirtual().name("grape-request").factory();
+
     private final Backend backend;
     private final Rpc rpc;
     private final ServerCall<?, Message> call;
     private final String key;
+    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     private boolean hasRequest;
     private long requestHeapBytes;
     private Admission.@Nullable Permit permit;
@@ -65,6 +71,10 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     @Override
     public void onMessage(Supplier<byte[]> request) {
         hasRequest = true;
+        THREADS.newThread(Context.current().wrap(() -> serve(request))).start();
+    }
+
+    private void serve(Supplier<byte[]> request) {
         try {
             Message response = execute(request.get());
             call.sendHeaders(new Metadata());
@@ -73,6 +83,14 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         } catch (RuntimeException ex) {
             Status cancelled = Contexts.statusFromCancelled(Context.current());
             Failures.close(call, cancelled == null ? ex : cancelled.asRuntimeException());
+        } catch (Error ex) {
+            call.close(Status.INTERNAL, new Metadata());
+            throw ex;
+        } finally {
+            // The response occupies memory until the client has read it.
+            if (permit != null) {
+                var _ = ended.thenRun(permit::close);
+            }
         }
     }
 
@@ -88,12 +106,9 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         onComplete();
     }
 
-    /** The response occupies memory until the client has read it. */
     @Override
     public void onComplete() {
-        if (permit != null) {
-            permit.close();
-        }
+        ended.complete(null);
     }
 
     private Message execute(byte[] bytes) {

@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.eclipse.jetty.http.HttpException;
@@ -38,11 +37,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /** Takes each request through the browser checks, routing, authorization and admission to its route. Thread-safe. */
-final class Dispatcher extends Handler.Abstract.NonBlocking {
+final class Dispatcher extends Handler.Abstract {
     private static final long MAX_DISCARDED_BYTES = 256L << 20;
 
-    private final ThreadFactory threads =
-            Thread.ofVirtual().name("grape-request").factory();
     private final Backend backend;
     private final Router router;
     private final SlowClientMonitor slowClients;
@@ -63,7 +60,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        threads.newThread(() -> new Exchange(request).serve(response, callback)).start();
+        new Exchange(request).serve(response, callback);
         return true;
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ThreadFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.UriCompliance;
@@ -24,7 +25,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /** Serves a route table with Jetty. Thread-safe. */
 public final class HttpServer implements AutoCloseable {
-    /** Jetty's threads only accept connections, run TLS and parse headers. */
+    /** Jetty's threads only accept connections and wait for sockets. */
     private static final int MAX_THREADS = 16;
 
     private final Server server;
@@ -45,6 +46,9 @@ public final class HttpServer implements AutoCloseable {
         threads.setName("grape-http");
         threads.setDaemon(true);
         threads.setReservedThreads(0);
+        // One virtual thread reads, executes and answers a request.
+        ThreadFactory requests = Thread.ofVirtual().name("grape-request").factory();
+        threads.setVirtualThreadsExecutor(task -> requests.newThread(task).start());
         Server server = new Server(threads);
         SlowClientMonitor slowClients =
                 new SlowClientMonitor(server.getScheduler(), settings.limits().clientTimeout());
