@@ -5,7 +5,10 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the C library's memory functions without allocating on the heap. Thread-safe. */
@@ -16,6 +19,8 @@ public final class NativeMemory {
         RANDOM(1),
         /** Starts reading the range in the background. */
         WILL_NEED(3),
+        /** Frees the pages. Those of an anonymous mapping then read as zeros. */
+        DONT_NEED(4),
         /** A page fault reads and maps a huge page. */
         HUGE_PAGES(14),
         /** Reads and maps the range before returning. Requires Linux 5.14. */
@@ -78,6 +83,23 @@ public final class NativeMemory {
             throw new OutOfMemoryError("cannot allocate " + bytes + " bytes of native memory");
         }
         return address;
+    }
+
+    /** Like {@link ByteBuffer#allocateDirect}, but on Linux the pages take no memory until they are written. */
+    public static ByteBuffer allocateSparse(int bytes) {
+        ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
+        long address = MemorySegment.ofBuffer(buffer).address();
+        // The first and the last page may hold other allocations.
+        long start = (address + PAGE_BYTES - 1) & -PAGE_BYTES;
+        long end = (address + bytes) & -PAGE_BYTES;
+        try {
+            if (start < end) {
+                advise(start, end - start, Advice.DONT_NEED);
+            }
+            return buffer;
+        } finally {
+            Reference.reachabilityFence(buffer);
+        }
     }
 
     /** Frees a block from {@link #allocateZeroed}. Ignores address 0. */

@@ -1,7 +1,7 @@
 package io.grape.raft.pipeline;
 
 import io.grape.platform.HotPath;
-import java.nio.ByteBuffer;
+import io.grape.platform.NativeMemory;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -38,7 +38,7 @@ final class DurableOutbox {
             throw new IllegalArgumentException("outbox capacity must be a power of two: " + capacity);
         }
         this.capacity = capacity;
-        this.buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity));
+        this.buffer = new UnsafeBuffer(NativeMemory.allocateSparse(capacity));
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.grape.raft.pipeline;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.NativeMemory;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -52,7 +52,7 @@ final class PayloadArena {
             throw new IllegalArgumentException("arena capacity must be a power of two: " + capacity);
         }
         this.capacity = capacity;
-        this.buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity));
+        this.buffer = new UnsafeBuffer(NativeMemory.allocateSparse(capacity));
     }
 
     /** Returns the maximum payload length in bytes. */

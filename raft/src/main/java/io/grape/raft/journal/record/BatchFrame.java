@@ -16,6 +16,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.align;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.NativeMemory;
 import io.grape.platform.SaltedCrc;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
@@ -47,7 +48,7 @@ public final class BatchFrame {
     public BatchFrame(int capacityBytes, int openId) {
         this.openId = openId;
         // The capacity includes the trailer, so sealing cannot fail.
-        this.bytes = ByteBuffer.allocateDirect(align(capacityBytes) + MAX_PADDING_BYTES)
+        this.bytes = NativeMemory.allocateSparse(align(capacityBytes) + MAX_PADDING_BYTES)
                 .order(LITTLE_ENDIAN);
         this.buffer = new UnsafeBuffer(bytes, 0, align(capacityBytes));
         this.paddedBuffer = new UnsafeBuffer(bytes);
