@@ -22,6 +22,9 @@ final class Connector {
     /** Time between the duty cycles of an idle client. Must be shorter than the driver's 100 ms timers. */
     private static final long IDLE_PARK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** The same for a client that does not run a driver, and that the driver wakes. */
+    private static final long LOCAL_IDLE_PARK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private Connector() {}
 
     /**
@@ -54,7 +57,9 @@ final class Connector {
                 isShared);
         WakeableIdleStrategy poller = handle.pollerIdle(idle);
         ClientCore core = new ClientCore(session, network, System::nanoTime, poller, random.nextLong());
-        poller.enableDeepIdle(IDLE_PARK_NS, core::isIdle);
+        // A ping that is late by the attempt timeout would end its session.
+        long localParkNs = Math.min(LOCAL_IDLE_PARK_NS, config.attemptTimeout().toNanos() / 4);
+        poller.enableDeepIdle(handle.isLocalClient() ? localParkNs : IDLE_PARK_NS, core::isIdle);
         handle.idle().enableDeepIdle(IDLE_PARK_NS, core::isIdle);
         core.start();
         try {

@@ -9,6 +9,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.transport.driver.DriverHandle;
+import io.grape.transport.driver.LocalConnections;
 import io.grape.transport.driver.Refusal;
 import io.grape.transport.tls.TlsContext;
 import io.grape.transport.tls.TlsStream;
@@ -38,6 +39,7 @@ final class ConnectAttempt implements AutoCloseable {
     private @Nullable Subscription subscription;
     private @Nullable MessageAdapter responses;
     private @Nullable Image image;
+    private LocalConnections.@Nullable Entry local;
     private @Nullable Publication publication;
     private volatile @Nullable Connection connection;
     private MessageHandler handler = MessageHandler.DISCARD;
@@ -65,7 +67,11 @@ final class ConnectAttempt implements AutoCloseable {
     @HotPath
     int doWork() {
         if (connection != null) {
-            return connection.flush();
+            int workCount = connection.flush();
+            if (local != null) {
+                local.signal();
+            }
+            return workCount;
         }
         return (publication == null ? register() : connect(publication)) ? 1 : 0;
     }
@@ -101,6 +107,7 @@ final class ConnectAttempt implements AutoCloseable {
                 return false;
             }
             responses = new MessageAdapter(subscription, registered.maxMessageLength());
+            local = driver.addLocalConnection(registered, image);
         }
         TlsContext tls = spec.tls();
         connection = tls == null
@@ -189,7 +196,7 @@ final class ConnectAttempt implements AutoCloseable {
     @Override
     public void close() {
         driver.onRefusal(publicationId, null);
-        CloseHelper.closeAll(connection, publication, subscription);
+        CloseHelper.closeAll(connection, local, publication, subscription);
         if (publication == null && publicationId != NONE && !aeron.isClosed()) {
             aeron.asyncRemovePublication(publicationId);
         }

@@ -15,21 +15,25 @@ final class EgressPublisher implements ClientEgress {
     private final Connection connection;
     private final OutcomeCounters counters;
     private final BooleanSupplier isRequestSource;
+    private final Runnable onSent;
     private final Runnable onClosed;
     private final ReplyBudget budget;
     private final SendQueue queue = new SendQueue();
     private volatile boolean isClosed;
 
+    /** @param onSent notifies the reader of the stream; called by the sending thread */
     EgressPublisher(
             Connection connection,
             OutcomeCounters counters,
             ReplyBudget budget,
             BooleanSupplier isRequestSource,
+            Runnable onSent,
             Runnable onClosed) {
         this.connection = connection;
         this.counters = counters;
         this.budget = budget;
         this.isRequestSource = isRequestSource;
+        this.onSent = onSent;
         this.onClosed = onClosed;
     }
 
@@ -46,6 +50,7 @@ final class EgressPublisher implements ClientEgress {
             return counters.count(enqueue(buffer, offset, length));
         }
         SendOutcome outcome = connection.offer(buffer, offset, length);
+        onSent.run();
         return counters.count(outcome.isTransient() ? enqueue(buffer, offset, length) : outcome);
     }
 
@@ -57,13 +62,17 @@ final class EgressPublisher implements ClientEgress {
             // Closed concurrently, so nothing else would release the message.
             queue.clear();
         }
-        queue.drain(connection);
+        doSendWork();
         return SendOutcome.SENT;
     }
 
     @Override
     public int doSendWork() {
-        return queue.drain(connection);
+        int workCount = queue.drain(connection);
+        if (workCount > 0) {
+            onSent.run();
+        }
+        return workCount;
     }
 
     @Override

@@ -19,10 +19,12 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayUtil;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -423,12 +425,32 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return sum;
     }
 
-    /** IPC requests, queued messages and messages delayed by fault injection do not wake the polling thread. */
+    /** IPC requests from other processes, queued messages and delayed messages do not wake the polling thread. */
     private boolean requiresPolling() {
         return faultInjector != null
                 || hasQueuedRaftMessages
                 || replyBudget.isInUse()
-                || (ingress.size() > 1 && ingress.get(1).adapter().senderCount() > 0);
+                || (ingress.size() > 1 && !ingress.get(1).areAllSendersLocal());
+    }
+
+    /**
+     * Returns a test, for one thread, of whether the driver or the polling thread has received replies to send since
+     * the previous test. Replies over IPC need neither, unless they are queued.
+     */
+    public BooleanSupplier newUnsentReplyCheck() {
+        StreamListener udp = ingress.getFirst();
+        MutableLong checked = new MutableLong();
+        return () -> {
+            long previous = checked.get();
+            checked.set(udp.remoteReplies());
+            return checked.get() != previous || replyBudget.isInUse();
+        };
+    }
+
+    /** Returns whether any peer is registered. Thread-safe. */
+    @HotPath
+    public boolean hasPeers() {
+        return peers.length > 0;
     }
 
     /**

@@ -8,6 +8,7 @@ import io.aeron.exceptions.AeronException;
 import io.grape.platform.HotPath;
 import io.grape.transport.driver.BufferSpace;
 import io.grape.transport.driver.DriverHandle;
+import io.grape.transport.driver.LocalConnections;
 import io.grape.transport.driver.Refusal;
 import io.grape.transport.driver.StreamAdmission;
 import io.grape.transport.tls.TlsContext;
@@ -52,6 +53,7 @@ final class StreamListener implements AutoCloseable {
     private final List<Sender> senders = new ArrayList<>();
     private final MessageHandler onMessage = this::onMessage;
     private final AtomicLong tlsFailures = new AtomicLong();
+    private final AtomicLong remoteReplies = new AtomicLong();
     private MessageHandler handler = MessageHandler.DISCARD;
     private IntConsumer disconnectListener = sessionId -> {};
     private @Nullable Sender current;
@@ -155,12 +157,32 @@ final class StreamListener implements AutoCloseable {
         if (isAuthenticated) {
             sender.retain();
         }
+        DriverHandle localClient = driver.localConnections().clientOf(sender.image);
+        sender.isLocal = localClient != null;
         return new EgressPublisher(
                 Objects.requireNonNull(sender.connection),
                 counters,
                 budget,
                 () -> sender.equals(current),
+                localClient == null ? remoteReplies::incrementAndGet : localClient::wakePoller,
                 isAuthenticated ? sender::release : () -> {});
+    }
+
+    /** Returns whether every connection is known to come from a {@linkplain LocalConnections local client}. */
+    @HotPath
+    boolean areAllSendersLocal() {
+        for (int i = 0; i < senders.size(); i++) {
+            if (!senders.get(i).isLocal && !senders.get(i).isClosed) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns how often replies were offered to clients other than local ones. Thread-safe. */
+    @HotPath
+    long remoteReplies() {
+        return remoteReplies.get();
     }
 
     /** Thread-safe. */
@@ -186,6 +208,7 @@ final class StreamListener implements AutoCloseable {
         private int authentications;
         private long deadlineNs = clock.nanoTime() + Connection.HANDSHAKE_TIMEOUT_NS;
         private long positionLimit = MAX_UNAUTHENTICATED_BYTES;
+        private boolean isLocal;
         private boolean isClosed;
 
         Sender(Image image) {

@@ -49,6 +49,7 @@ final class TestClient implements AutoCloseable {
     void until(String description, BooleanSupplier condition) {
         Wait.until(description, () -> {
             publisher.doSendWork();
+            driver.doWork();
             publisher.poll(onReply, 64);
             if (egress != null) {
                 egress.doSendWork();

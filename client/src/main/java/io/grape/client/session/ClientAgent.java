@@ -21,7 +21,9 @@ final class ClientAgent implements Agent {
     private static final int FRAGMENT_LIMIT = WriteWindow.LENGTH;
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long IDLE_AFTER_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Time after the first session in which those with the other members normally open. */
+    private static final long CONNECT_PERIOD_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientNetwork network;
     private final NanoClock clock;
@@ -33,7 +35,7 @@ final class ClientAgent implements Agent {
     private final ReplyAdapter replies;
     private final ClientView view;
     private long nextTickNs;
-    private long lastActiveNs;
+    private long connectedNs;
     private volatile boolean isIdle;
 
     ClientAgent(
@@ -56,7 +58,7 @@ final class ClientAgent implements Agent {
         this.replies = replies;
         this.view = view;
         this.nextTickNs = clock.nanoTime();
-        this.lastActiveNs = nextTickNs;
+        this.connectedNs = nextTickNs;
     }
 
     @Override
@@ -86,10 +88,10 @@ final class ClientAgent implements Agent {
 
     @HotPath
     private void updateIdleState(long nowNs) {
-        if (pool.inUse() > 0 || !retryQueue.isEmpty()) {
-            lastActiveNs = nowNs;
+        if (!view.firstSession.isDone()) {
+            connectedNs = nowNs;
         }
-        boolean isIdleNow = nowNs - lastActiveNs >= IDLE_AFTER_NS;
+        boolean isIdleNow = pool.inUse() == 0 && retryQueue.isEmpty() && nowNs - connectedNs >= CONNECT_PERIOD_NS;
         if (isIdleNow != isIdle) {
             isIdle = isIdleNow;
         }

@@ -199,7 +199,7 @@ public final class ClientCore implements AutoCloseable {
         }
     }
 
-    /** Returns whether no request or retry has been pending for at least one second. */
+    /** Returns whether no request or retry is pending, and the client connected at least one second ago. */
     public boolean isIdle() {
         return agent.isIdle();
     }
@@ -265,6 +265,11 @@ public final class ClientCore implements AutoCloseable {
         if (!submissions.offer(slot)) {
             throw moreSubmissionsThanSlots();
         }
+        wakeAgent();
+    }
+
+    @HotPath
+    private void wakeAgent() {
         if (view.isTerminated()) {
             agent.drainAfterClose();
             return;
@@ -287,9 +292,7 @@ public final class ClientCore implements AutoCloseable {
      */
     public void schedule(long delayNs, Runnable task) {
         retryQueue.add(clock.nanoTime() + delayNs, task);
-        if (view.isTerminated()) {
-            agent.drainAfterClose();
-        }
+        wakeAgent();
     }
 
     /**

@@ -183,7 +183,7 @@ class ClientCoreTest {
     }
 
     @Test
-    void isIdleFromOneSecondAfterLastRequestUntilNext() {
+    void isIdleBetweenRequestsOnceConnected() {
         write(1);
         run(SECOND_NS / 2);
         assertThat(core.isIdle()).isFalse();
@@ -194,6 +194,8 @@ class ClientCoreTest {
         core.doWork();
 
         assertThat(core.isIdle()).isFalse();
+        run(SECOND_NS / 2);
+        assertThat(core.isIdle()).isTrue();
     }
 
     @Test

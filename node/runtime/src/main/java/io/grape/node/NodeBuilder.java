@@ -223,6 +223,7 @@ final class NodeBuilder {
                                 clock)));
         threads.startHealth(health);
         resources.push(() -> transferLeadership(node.pipelines()));
+        resources.push(threads::prepareToStop);
         telemetry.onStarted(
                 node.pipelines(),
                 ingressMetrics(registry, agents.sessions(), ingress, transport),
@@ -335,14 +336,14 @@ final class NodeBuilder {
             int index = i;
             // Only the first worker may spin, or an idle pool would occupy every processor.
             IdleMode mode = i == 0 ? config.aeron().idle() : IdleMode.BACKOFF;
-            IdleStrategy idle = nodeThreads.query(mode, () -> pool.needsWorker(index));
+            IdleStrategy idle = nodeThreads.query(mode, () -> pool.needsWorker(index), pool::needsCollection);
             var setup = new QueryWorker.Setup(QueryWorker.name(i), false, () -> idle.idle(1), errors);
             nodeThreads.start(node.newQueryWorker(setup, health::observations), idle);
         }
         var control = new QueryWorker.Setup("control", true, () -> {}, errors);
         nodeThreads.start(
                 node.newQueryWorker(control, health::observations),
-                nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker));
+                nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker, pool::needsCollection));
     }
 
     private void startBackgroundThreads(
@@ -362,12 +363,13 @@ final class NodeBuilder {
         Scrubber scrubber = new Scrubber(
                 groups::dataGroups, files, (long) config.operation().scrubMibPerSecond() << 20, clock);
         telemetry.register(scrubber, groups, node.pipelines());
-        stores.indexAgents().forEach(builder -> nodeThreads.start(builder, NodeThreads.index(groupCount)));
-        nodeThreads.start(
+        stores.indexAgents().forEach(builder -> nodeThreads.start(builder, nodeThreads.index(groupCount)));
+        nodeThreads.startMonitor(
                 NodeThreads.composite(
                         monitor.agent().roleName(),
                         List.of(monitor.agent(), scrubber, telemetry.budget().disk())),
-                NodeThreads.monitor(monitor.agent()::isScanning, groupCount));
+                monitor.agent()::isScanning,
+                groupCount);
     }
 
     private NodeThreads createThreads(NodeTransport transport, PipelineLayout layout) {

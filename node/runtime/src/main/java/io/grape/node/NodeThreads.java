@@ -30,10 +30,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingIdleStrategy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,11 +44,12 @@ import org.slf4j.LoggerFactory;
  *   ingress  --&gt; driver, pipeline, query, admission
  *   pipeline --&gt; driver, ingress, sync, apply
  *   sync     --&gt; pipeline
- *   apply    --&gt; driver, ingress, pipeline
+ *   apply    --&gt; driver, ingress, pipeline, index, monitor
  *   query    --&gt; driver, ingress
  * </pre>
  *
- * <p>The admission thread is connected like a query worker.
+ * <p>The admission thread is connected like a query worker. For the wakeups to and from clients in this process, see
+ * {@link io.grape.transport.driver.LocalConnections}.
  *
  * <p>The ingress thread also runs pipeline 0, and in shared mode all others. If {@code aeron.driver-threads} places the
  * driver on it too, the two share one idle strategy.
@@ -67,16 +66,19 @@ final class NodeThreads {
     /** Park time for threads without timers. */
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Park time for threads that have had no writes for a while, but still poll for the results of background tasks. */
+    private static final long QUIET_PARK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final int GROUPS_PER_INTERVAL = 64;
     private static final long MONITOR_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long HEALTH_PARK_NS = TimeUnit.MILLISECONDS.toNanos(90);
     private static final long INDEX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int STOP_TIMEOUT_MS = 60_000;
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
 
     private final NodeConfig config;
+    private final NodeTransport transport;
     private final FatalHandler fatalHandler;
     private final Deque<AutoCloseable> resources;
     private final WakeableIdleStrategy ingress;
@@ -96,18 +98,22 @@ final class NodeThreads {
 
         PipelineThread(WakeableIdleStrategy idle) {
             this.idle = idle;
+            applyIdle.enableQuietParks(QUIET_PARK_NS);
             if (idle != ingress) {
                 applyIdle.addWakeTarget(idle);
             }
         }
 
-        boolean areAllHibernating() {
+        long hibernationParkNs() {
+            if (isAloneAndQuiet()) {
+                return QUIET_PARK_NS;
+            }
             for (int i = 0; i < consensus.size(); i++) {
                 if (!consensus.get(i).allIdle()) {
-                    return false;
+                    return 0;
                 }
             }
-            return true;
+            return consensus.getFirst().sleepNs();
         }
     }
 
@@ -122,6 +128,7 @@ final class NodeThreads {
             FatalHandler fatalHandler,
             Deque<AutoCloseable> resources) {
         this.config = config;
+        this.transport = transport;
         this.fatalHandler = fatalHandler;
         this.resources = resources;
         IdleMode mode = config.aeron().idle();
@@ -135,6 +142,16 @@ final class NodeThreads {
             pipelineThreads.add(
                     new PipelineThread(newSenderIdle(mode, WakeableIdleStrategy.SIGNALLED_PARK_NS, PARK_NS)));
         }
+    }
+
+    /** Without peers or recent writes, no Raft timer is urgent. Thread-safe. */
+    private boolean isAloneAndQuiet() {
+        for (int i = 0; i < pipelineThreads.size(); i++) {
+            if (!pipelineThreads.get(i).applyIdle.isQuiet()) {
+                return false;
+            }
+        }
+        return !transport.hasPeers();
     }
 
     /** Creates the idle strategy of a thread that sends messages. */
@@ -170,7 +187,6 @@ final class NodeThreads {
         thread.agents.addAll(maintenance);
         thread.agents.addAll(pipeline.placement());
         thread.consensus.add(pipeline.consensus());
-        thread.idle.enableHibernation(pipeline.consensus().sleepNs(), thread::areAllHibernating);
         if (thread.idle != ingress) {
             ingress.addWakeTarget(thread.idle, pipeline::hasInput);
         }
@@ -211,6 +227,12 @@ final class NodeThreads {
      * @param after those that it runs afterwards
      */
     void startPipelines(List<Agent> before, List<Agent> after) {
+        if (driver.isWokenBySockets()) {
+            if (driver != ingress) {
+                driver.enableHibernation(() -> isAloneAndQuiet() ? QUIET_PARK_NS : 0);
+            }
+            pipelineThreads.forEach(thread -> thread.idle.enableHibernation(thread::hibernationParkNs));
+        }
         PipelineThread first = pipelineThreads.getFirst();
 
         for (int number = 1; number < pipelineThreads.size(); number++) {
@@ -223,9 +245,14 @@ final class NodeThreads {
         start(composite(pipelineThreads.size() == 1 ? "pipeline" : "ingress", first.agents), ingress);
     }
 
+    /** Wakes the pipelines and keeps their parks short, for the work that precedes a shutdown. Thread-safe. */
+    void prepareToStop() {
+        pipelineThreads.forEach(thread -> thread.idle.disableDeepIdle());
+    }
+
     /** Starts the health thread. */
     void startHealth(HealthMonitor health) {
-        start(health, new SleepingIdleStrategy(HEALTH_PARK_NS));
+        start(health, WakeableIdleStrategy.backingOff(HealthMonitor.INTERVAL_NS, HealthMonitor.INTERVAL_NS));
     }
 
     /** Runs an agent on a new thread, which is named after its role. */
@@ -260,7 +287,7 @@ final class NodeThreads {
                 return name;
             }
         };
-        start(composite(name, List.of(agent, cycles)), query(IdleMode.BACKOFF, () -> !tasks.isEmpty()));
+        start(composite(name, List.of(agent, cycles)), query(IdleMode.BACKOFF, () -> !tasks.isEmpty(), () -> true));
         return tasks::add;
     }
 
@@ -272,18 +299,37 @@ final class NodeThreads {
                 .toList();
     }
 
-    /** Creates the idle strategy of a query worker, which the ingress thread wakes while {@code hasWork} holds. */
-    IdleStrategy query(IdleMode mode, BooleanSupplier hasWork) {
-        WakeableIdleStrategy query = newSenderIdle(mode, PARK_NS, MAX_PARK_NS);
+    /**
+     * Creates the idle strategy of a query worker.
+     *
+     * @param hasWork whether the ingress thread must wake the worker
+     * @param hasResults whether the worker must wake the ingress thread even if there is no reply for it to send
+     */
+    IdleStrategy query(IdleMode mode, BooleanSupplier hasWork, BooleanSupplier hasResults) {
+        var query = new WakeableIdleStrategy(mode, MAX_PARK_NS);
+        if (driver != ingress) {
+            query.addWakeTarget(driver, transport.newUnsentReplyCheck());
+        }
+        BooleanSupplier hasUnsentReplies = transport.newUnsentReplyCheck();
+        query.addWakeTarget(ingress, () -> hasUnsentReplies.getAsBoolean() || hasResults.getAsBoolean());
         ingress.addWakeTarget(query, hasWork);
         return query;
     }
 
     /**
-     * Returns the idle strategy of an indexing thread. It needs no wakeup, because searches also scan unindexed rows.
+     * Creates the idle strategy of an indexing thread. Searches also scan unindexed rows, so only the first write after
+     * a quiet period wakes it.
      */
-    static IdleStrategy index(int groups) {
-        return new BackoffIdleStrategy(0, 0, POLLING_PARK_NS, scaledParkNs(groups, INDEX_PARK_NS));
+    IdleStrategy index(int groups) {
+        return newBackgroundIdle(POLLING_PARK_NS, scaledParkNs(groups, INDEX_PARK_NS));
+    }
+
+    /** Creates the idle strategy of a thread that polls for the effects of writes, and rarely while there are none. */
+    private WakeableIdleStrategy newBackgroundIdle(long firstParkNs, long maxParkNs) {
+        var idle = WakeableIdleStrategy.backingOff(firstParkNs, maxParkNs);
+        idle.enableQuietParks(MAX_PARK_NS);
+        pipelineThreads.forEach(thread -> thread.applyIdle.addWakeTarget(idle, idle::isQuiet));
+        return idle;
     }
 
     /** Scales a park time with the group count, for threads that poll every group on each wakeup. */
@@ -291,13 +337,11 @@ final class NodeThreads {
         return Math.clamp(parkNs * Math.ceilDiv(groups, GROUPS_PER_INTERVAL), parkNs, MAX_PARK_NS);
     }
 
-    /**
-     * Returns the monitor thread's idle strategy, which parks after every duty cycle, and for longer when no scan is
-     * running.
-     */
-    static IdleStrategy monitor(BooleanSupplier isScanning, int groups) {
+    /** Starts the monitor thread, which parks after every duty cycle, and for longer when no scan is running. */
+    void startMonitor(Agent monitor, BooleanSupplier isScanning, int groups) {
         long parkNs = scaledParkNs(groups, MONITOR_PARK_NS);
-        return new IdleStrategy() {
+        WakeableIdleStrategy betweenScans = newBackgroundIdle(parkNs, parkNs);
+        start(monitor, new IdleStrategy() {
             @Override
             public void idle(int workCount) {
                 idle();
@@ -305,12 +349,17 @@ final class NodeThreads {
 
             @Override
             public void idle() {
-                LockSupport.parkNanos(isScanning.getAsBoolean() ? PARK_NS : parkNs);
+                if (isScanning.getAsBoolean()) {
+                    LockSupport.parkNanos(PARK_NS);
+                } else {
+                    betweenScans.idle();
+                }
             }
 
             @Override
             public void reset() {}
-        };
+        });
+        resources.push(betweenScans::disableDeepIdle);
     }
 
     /**

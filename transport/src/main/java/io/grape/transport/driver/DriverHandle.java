@@ -1,6 +1,7 @@
 package io.grape.transport.driver;
 
 import io.aeron.Aeron;
+import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,6 +30,7 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
+import org.agrona.concurrent.status.CountersReader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +62,8 @@ public final class DriverHandle implements AutoCloseable {
 
     private static final long EXTERNAL_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(5);
 
-    /** Directories of this process's drivers. A pause stops them together with their clients in this process. */
-    private static final Set<Path> EMBEDDED_DIRECTORIES = ConcurrentHashMap.newKeySet();
+    /** This process's drivers, by directory. A pause stops them together with their local clients. */
+    private static final Map<Path, DriverHandle> EMBEDDED = new ConcurrentHashMap<>();
 
     /** Holds 16,384 counters. A connection uses about ten. */
     private static final int COUNTERS_BYTES = 2 << 20;
@@ -81,6 +82,11 @@ public final class DriverHandle implements AutoCloseable {
     private final RingBuffer toDriverBuffer;
     private final Hooks hooks;
     private final BufferSpace space;
+    private final LocalConnections localConnections;
+
+    /** The owner of the driver if this handle belongs to a local client, otherwise null. */
+    private @Nullable DriverHandle host;
+
     private volatile WakeableIdleStrategy pollerIdle;
 
     /** The extensions of the driver and its client. Refusal handlers are keyed by the publication's registration id. */
@@ -124,8 +130,14 @@ public final class DriverHandle implements AutoCloseable {
         this.lock = lock;
         this.hooks = hooks;
         this.pollerIdle = idleStrategies.idle();
+        // An embedded driver's receiver outlives the client's mapping of the counters.
+        CountersReader counters =
+                driver == null ? aeron.countersReader() : driver.context().countersManager();
         this.space = new BufferSpace(
-                directory.toFile().getTotalSpace(), directory.toFile()::getUsableSpace, mappedBytes(driver, aeron));
+                directory.toFile().getTotalSpace(),
+                directory.toFile()::getUsableSpace,
+                () -> counters.getCounterValue(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED.id()));
+        this.localConnections = new LocalConnections(this, counters);
         this.selector = idleStrategies.selector();
         this.resolver = idleStrategies.resolver();
         this.toDriverBuffer = aeron.context().toDriverBuffer();
@@ -134,15 +146,9 @@ public final class DriverHandle implements AutoCloseable {
         this.directory = directory;
         this.idle = idleStrategies.idle();
         if (driver != null) {
-            EMBEDDED_DIRECTORIES.add(directory);
+            idle.addWakeAction(localConnections::wakeReceivers);
+            EMBEDDED.put(directory, this);
         }
-    }
-
-    /** Uses an embedded driver's own mapping of the counter, because its receiver outlives the client's. */
-    private static LongSupplier mappedBytes(@Nullable MediaDriver driver, Aeron aeron) {
-        var counters =
-                driver == null ? aeron.countersReader() : driver.context().countersManager();
-        return () -> counters.getCounterValue(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED.id());
     }
 
     /**
@@ -164,11 +170,25 @@ public final class DriverHandle implements AutoCloseable {
      * @param instanceId distinguishes clients in the same process
      */
     public static DriverHandle forClient(DriverConfig config, long instanceId) {
+        DriverHandle host = config.external() ? EMBEDDED.get(requireDirectory(config)) : null;
+        if (host != null) {
+            return host.openLocalClient(config);
+        }
         String user = user();
         if (!config.external()) {
             removeStaleDirectories(user);
         }
         return open(config, DriverDirectory.clientName(user, instanceId, processId()), Clocks.SYSTEM);
+    }
+
+    /** Connects a client in this process. Its polling thread runs its conductor, in {@link #doWork}. */
+    private DriverHandle openLocalClient(DriverConfig config) {
+        Hooks clientHooks = new Hooks(false, hooks.clocks());
+        Aeron.Context context = new Aeron.Context().useConductorAgentInvoker(true);
+        Aeron connected = connect(context, directory, ClientLivenessMonitor.NO_TIMEOUT_MS, clientHooks);
+        var client = new DriverHandle(null, null, connected, directory, IdleStrategies.of(config, null), clientHooks);
+        client.host = this;
+        return client;
     }
 
     private static String user() {
@@ -195,14 +215,13 @@ public final class DriverHandle implements AutoCloseable {
                 throw driverUnavailable(directory, "directory does not exist", null);
             }
             Hooks hooks = new Hooks(false, clocks);
-            long timeoutMs = EMBEDDED_DIRECTORIES.contains(directory)
-                    ? ClientLivenessMonitor.NO_TIMEOUT_MS
-                    : EXTERNAL_TIMEOUT_MS;
+            long timeoutMs =
+                    EMBEDDED.containsKey(directory) ? ClientLivenessMonitor.NO_TIMEOUT_MS : EXTERNAL_TIMEOUT_MS;
             // No thread uses these idle strategies with an external driver, so waking them is a no-op.
             return new DriverHandle(
                     null,
                     null,
-                    connect(directory, timeoutMs, null, hooks),
+                    connect(new Aeron.Context(), directory, timeoutMs, hooks),
                     directory,
                     IdleStrategies.of(config, null),
                     hooks);
@@ -228,12 +247,16 @@ public final class DriverHandle implements AutoCloseable {
             driver = launch(config, directory, idleStrategies, hooks);
             lock = lock(directory);
             AgentInvoker invoker = driver.sharedAgentInvoker();
-            AgentInvoker clientInvoker =
-                    invoker == null ? null : idleStrategies.resolver().wrapInvoker(invoker, errorHandler());
+            Aeron.Context context = new Aeron.Context();
+            if (invoker != null) {
+                // The client runs the driver while it awaits a response.
+                context.useConductorAgentInvoker(true)
+                        .driverAgentInvoker(idleStrategies.resolver().wrapInvoker(invoker, errorHandler()));
+            }
             return new DriverHandle(
                     driver,
                     lock,
-                    connect(directory, ClientLivenessMonitor.NO_TIMEOUT_MS, clientInvoker, hooks),
+                    connect(context, directory, ClientLivenessMonitor.NO_TIMEOUT_MS, hooks),
                     directory,
                     idleStrategies,
                     hooks);
@@ -282,7 +305,7 @@ public final class DriverHandle implements AutoCloseable {
                 .conductorIdleStrategy(IdleMode.BACKOFF.newStrategy())
                 .asyncExecutorIdleStrategy(idleStrategies.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
-                .receiverIdleStrategy(config.idleMode().newStrategy())
+                .receiverIdleStrategy(idleStrategies.idle())
                 .errorHandler(errorHandler());
         context.nanoClock(hooks.clocks().monotonic()).epochClock(hooks.clocks().wall());
         ClientLivenessMonitor.install(context);
@@ -327,12 +350,8 @@ public final class DriverHandle implements AutoCloseable {
         };
     }
 
-    /**
-     * @param driver invoker that the client runs while awaiting a response, or null if the driver has its own threads
-     */
-    private static Aeron connect(Path directory, long driverTimeoutMs, @Nullable AgentInvoker driver, Hooks hooks) {
-        Aeron.Context context =
-                new Aeron.Context().aeronDirectoryName(directory.toString()).errorHandler(errorHandler());
+    private static Aeron connect(Aeron.Context context, Path directory, long driverTimeoutMs, Hooks hooks) {
+        context.aeronDirectoryName(directory.toString()).errorHandler(errorHandler());
         context.driverTimeoutMs(driverTimeoutMs)
                 .nanoClock(hooks.clocks().monotonic())
                 .epochClock(hooks.clocks().wall());
@@ -342,9 +361,6 @@ public final class DriverHandle implements AutoCloseable {
                 handler.accept(Refusal.of(frame.errorMessage()));
             }
         });
-        if (driver != null) {
-            context.useConductorAgentInvoker(true).driverAgentInvoker(driver);
-        }
         try {
             return Aeron.connect(context);
         } catch (AeronException e) {
@@ -416,7 +432,10 @@ public final class DriverHandle implements AutoCloseable {
             return idle;
         }
         WakeableIdleStrategy poller = new WakeableIdleStrategy(
-                mode, isEmbedded() ? WakeableIdleStrategy.SIGNALLED_PARK_NS : WakeableIdleStrategy.POLLING_PARK_NS);
+                mode,
+                isEmbedded() || isLocalClient()
+                        ? WakeableIdleStrategy.SIGNALLED_PARK_NS
+                        : WakeableIdleStrategy.POLLING_PARK_NS);
         poller.addWakeTarget(idle);
         idle.addWakeTarget(poller);
         pollerIdle = poller;
@@ -426,6 +445,21 @@ public final class DriverHandle implements AutoCloseable {
     /** Wakes the thread that uses {@link #pollerIdle}. */
     public void wakePoller() {
         pollerIdle.wake();
+    }
+
+    /** Returns whether this handle uses a driver that another handle in this process owns. */
+    public boolean isLocalClient() {
+        return host != null;
+    }
+
+    /** Returns the connections of this driver's local clients. */
+    public LocalConnections localConnections() {
+        return localConnections;
+    }
+
+    /** Registers a connection for wakeups, or returns null unless this is a local client. */
+    public LocalConnections.@Nullable Entry addLocalConnection(Publication requests, Image replies) {
+        return host == null ? null : host.localConnections.add(this, requests, replies);
     }
 
     /** Returns the space for term buffers. */
@@ -470,8 +504,8 @@ public final class DriverHandle implements AutoCloseable {
     }
 
     /**
-     * Runs the client conductor and the driver in invoker mode; does nothing in other modes. While the polling thread
-     * is running, no other thread may call this method.
+     * Runs the client conductor and the driver in invoker mode, or the conductor of a local client. While the polling
+     * thread is running, no other thread may call this method.
      *
      * @return the work count
      */
@@ -479,7 +513,7 @@ public final class DriverHandle implements AutoCloseable {
     public int doWork() {
         AgentInvoker driverInvoker = invoker;
         if (driverInvoker == null) {
-            return 0;
+            return host == null ? 0 : runLocalConductor(host);
         }
         int workCount = aeron.conductorAgentInvoker().invoke();
         workCount += selector == null ? driverInvoker.invoke() : invokeBurst(driverInvoker, selector);
@@ -488,6 +522,14 @@ public final class DriverHandle implements AutoCloseable {
             resolver.onCommandsRead(toDriverBuffer.consumerPosition());
         }
         return workCount;
+    }
+
+    @HotPath
+    private int runLocalConductor(DriverHandle owner) {
+        if (!aeron.isClosed() && toDriverBuffer.size() > 0) {
+            owner.idle.wake();
+        }
+        return aeron.conductorAgentInvoker().invoke();
     }
 
     /**
@@ -513,7 +555,7 @@ public final class DriverHandle implements AutoCloseable {
     @Override
     public void close() {
         if (driver != null) {
-            EMBEDDED_DIRECTORIES.remove(directory);
+            EMBEDDED.remove(directory, this);
         }
         resolver.disableDeepIdle();
         for (int cycle = 0; cycle < MAX_DRAIN_CYCLES && !aeron.isClosed() && doWork() > 0; cycle++) {

@@ -3,8 +3,11 @@ package io.grape.transport.driver;
 import io.grape.platform.HotPath;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * measured as the rate of duty cycles that did work, so heartbeats alone do not prevent deep idle, while a burst of
  * work ends it.
  *
+ * <p>A thread is <i>quiet</i> once it has parked for two seconds without work or a wakeup. With
+ * {@link #enableQuietParks}, it then parks longer still.
+ *
  * <p>One thread idles; any thread may wake it. Wake targets must be added before the threads start, or by the thread
  * that starts them.
  */
@@ -39,21 +45,23 @@ public final class WakeableIdleStrategy implements IdleStrategy {
 
     private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(64);
     private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
-    private static final WakeTarget[] NO_TARGETS = {};
 
-    private record WakeTarget(WakeableIdleStrategy strategy, BooleanSupplier hasWork) {}
+    private static final long QUIET_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final @Nullable IdleStrategy delegate;
     private final @Nullable DriverSelector selector;
     private final long maxParkNs;
-    private volatile WakeTarget[] wakeTargets = NO_TARGETS;
+    private final AtomicLong parkedNs = new AtomicLong();
+    private volatile Runnable[] wakeActions = {};
     private volatile @Nullable Thread idleThread;
     private volatile long deepIdleParkNs;
+    private volatile long parkLimitNs = Long.MAX_VALUE;
     private volatile BooleanSupplier deepIdleCondition = () -> true;
     private volatile boolean usesLockSupport = true;
     private BooleanSupplier pollingCondition = () -> false;
-    private BooleanSupplier hibernationCondition = () -> false;
-    private long hibernationParkNs;
+    private volatile LongSupplier hibernationParkNs = () -> 0;
+    private long quietParkNs;
+    private long firstParkNs;
     private boolean isAllWorkSignalled = true;
     private boolean isDeepIdle;
     private int busyCycles;
@@ -73,7 +81,15 @@ public final class WakeableIdleStrategy implements IdleStrategy {
     WakeableIdleStrategy(IdleMode mode, long maxParkNs, @Nullable DriverSelector selector) {
         this.delegate = mode == IdleMode.BACKOFF ? null : mode.newStrategy();
         this.maxParkNs = maxParkNs;
+        this.firstParkNs = maxParkNs > POLLING_PARK_NS ? maxParkNs : MIN_PARK_NS;
         this.selector = selector;
+    }
+
+    /** Creates a strategy whose parks double from {@code firstParkNs} to {@code maxParkNs} while there is no work. */
+    public static WakeableIdleStrategy backingOff(long firstParkNs, long maxParkNs) {
+        var strategy = new WakeableIdleStrategy(IdleMode.BACKOFF, maxParkNs);
+        strategy.firstParkNs = firstParkNs;
+        return strategy;
     }
 
     /**
@@ -83,11 +99,16 @@ public final class WakeableIdleStrategy implements IdleStrategy {
      * @param hasWork whether the target has work; evaluated on the waking thread
      */
     public void addWakeTarget(WakeableIdleStrategy strategy, BooleanSupplier hasWork) {
-        WakeTarget[] oldTargets = wakeTargets;
-        WakeTarget[] newTargets = new WakeTarget[oldTargets.length + 1];
-        System.arraycopy(oldTargets, 0, newTargets, 0, oldTargets.length);
-        newTargets[oldTargets.length] = new WakeTarget(strategy, hasWork);
-        wakeTargets = newTargets;
+        addWakeAction(() -> {
+            if (strategy.idleThread != null && hasWork.getAsBoolean()) {
+                strategy.wake();
+            }
+        });
+    }
+
+    /** Registers an action that wakes other threads after each duty cycle that did work. */
+    void addWakeAction(Runnable action) {
+        wakeActions = ArrayUtil.add(wakeActions, action);
     }
 
     /** Registers a thread to wake after each duty cycle that did work. */
@@ -111,28 +132,37 @@ public final class WakeableIdleStrategy implements IdleStrategy {
         enableDeepIdle(parkNs);
     }
 
+    /** Sets the minimum park period of a quiet thread. Call before the thread starts. */
+    public void enableQuietParks(long parkNs) {
+        quietParkNs = parkNs;
+    }
+
+    /** Returns whether the thread has had neither work nor a wakeup for two seconds. Thread-safe. */
+    @HotPath
+    public boolean isQuiet() {
+        return parkedNs.get() >= QUIET_AFTER_NS;
+    }
+
     /** Disables long parks and wakes the thread, so that it responds promptly to shutdown. */
     public void disableDeepIdle() {
-        deepIdleParkNs = SIGNALLED_PARK_NS;
+        parkLimitNs = SIGNALLED_PARK_NS;
         wake();
     }
 
     /**
-     * Sets a separate selector timeout for deep idle, used while no timers are due.
+     * Extends the parks of deep idle while no timers are due.
      *
-     * @param parkNs selector timeout while the condition holds
-     * @param condition evaluated by the idling thread before each long park
+     * @param parkNs supplies the park period, or 0 for the usual one; called by the idling thread before each long park
      */
-    public void enableHibernation(long parkNs, BooleanSupplier condition) {
+    public void enableHibernation(LongSupplier parkNs) {
         hibernationParkNs = parkNs;
-        hibernationCondition = condition;
     }
 
     /**
-     * Declares when work can arrive without a wakeup or socket event, for example over IPC. While the condition
-     * holds, the thread does not block on the selector and deep idle parks are capped at 1 ms.
+     * Declares when work can arrive without a wakeup or socket event, for example from another process over IPC.
+     * While the condition holds, the thread does not block on the selector and deep idle parks are capped at 1 ms.
      *
-     * @param condition evaluated by the idling thread each time it becomes idle
+     * @param condition evaluated by the idling thread before each park
      */
     public void requirePollingWhen(BooleanSupplier condition) {
         pollingCondition = condition;
@@ -151,6 +181,7 @@ public final class WakeableIdleStrategy implements IdleStrategy {
         if (thread == null) {
             return;
         }
+        parkedNs.setRelease(0);
         DriverSelector driverSelector = selector;
         if (driverSelector == null || usesLockSupport) {
             LockSupport.unpark(thread);
@@ -178,10 +209,8 @@ public final class WakeableIdleStrategy implements IdleStrategy {
             }
             reset();
             storeLoadFence();
-            for (WakeTarget target : wakeTargets) {
-                if (target.strategy.idleThread != null && target.hasWork.getAsBoolean()) {
-                    target.strategy.wake();
-                }
+            for (Runnable action : wakeActions) {
+                action.run();
             }
         } else {
             idle();
@@ -195,8 +224,9 @@ public final class WakeableIdleStrategy implements IdleStrategy {
             delegate.idle();
             return;
         }
-        if (!isParkAnnounced) {
-            isAllWorkSignalled = !pollingCondition.getAsBoolean();
+        boolean isSignalled = !pollingCondition.getAsBoolean();
+        if (!isParkAnnounced || isSignalled != isAllWorkSignalled) {
+            isAllWorkSignalled = isSignalled;
             usesLockSupport = selector == null || !isAllWorkSignalled;
             idleThread = Thread.currentThread();
             // Return so that the caller polls once more after the announcement. The next call parks.
@@ -211,17 +241,33 @@ public final class WakeableIdleStrategy implements IdleStrategy {
 
     @HotPath
     private void park() {
-        isDeepIdle = isDeepIdle && deepIdleCondition.getAsBoolean();
         DriverSelector driverSelector = selector;
         if (driverSelector != null && !usesLockSupport) {
-            long deepIdleTimeoutNs =
-                    isDeepIdle && hibernationCondition.getAsBoolean() ? hibernationParkNs : deepIdleParkNs;
-            driverSelector.await(isDeepIdle ? deepIdleTimeoutNs : SIGNALLED_PARK_NS);
-            return;
+            driverSelector.await(nextTimeoutNs(SIGNALLED_PARK_NS));
+        } else {
+            LockSupport.parkNanos(this, nextTimeoutNs(parkNs));
+            parkNs = Math.min(parkNs * 2, maxParkNs);
         }
-        long maxDeepIdleNs = isAllWorkSignalled ? deepIdleParkNs : Math.min(deepIdleParkNs, SIGNALLED_PARK_NS);
-        LockSupport.parkNanos(this, isDeepIdle ? maxDeepIdleNs : parkNs);
-        parkNs = Math.min(parkNs * 2, maxParkNs);
+    }
+
+    @HotPath
+    private long nextTimeoutNs(long activeParkNs) {
+        long timeoutNs = isDeepIdle && deepIdleCondition.getAsBoolean() ? longParkNs() : activeParkNs;
+        if (isQuiet()) {
+            timeoutNs = Math.max(timeoutNs, quietParkNs);
+        } else {
+            parkedNs.addAndGet(timeoutNs);
+        }
+        return Math.min(timeoutNs, parkLimitNs);
+    }
+
+    @HotPath
+    private long longParkNs() {
+        if (!isAllWorkSignalled) {
+            return Math.min(deepIdleParkNs, SIGNALLED_PARK_NS);
+        }
+        long extendedNs = hibernationParkNs.getAsLong();
+        return extendedNs > 0 ? extendedNs : deepIdleParkNs;
     }
 
     /** At the end of each window, enters or leaves deep idle based on the number of busy duty cycles. */
@@ -244,7 +290,8 @@ public final class WakeableIdleStrategy implements IdleStrategy {
         if (isParkAnnounced) {
             isParkAnnounced = false;
             idleThread = null;
-            parkNs = maxParkNs > POLLING_PARK_NS ? maxParkNs : MIN_PARK_NS;
+            parkedNs.setRelease(0);
+            parkNs = firstParkNs;
         }
     }
 

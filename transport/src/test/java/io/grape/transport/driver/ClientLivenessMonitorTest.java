@@ -27,16 +27,15 @@ class ClientLivenessMonitorTest {
     @CsvSource({"POLLER, 8, 8", "POLLER, 0, 8", "POLLER, 0, -8", "SHARED, 720, 720", "DEDICATED, 0, 8"})
     void driverAndClientsInItsProcessSurviveClockJumps(DriverThreadingMode mode, int monotonicHours, int wallHours) {
         try (DriverHandle driver = launch(mode);
-                DriverHandle gateway =
-                        DriverHandle.open(DriverConfig.external(driver.directory()), "gateway", clocks)) {
-            awaitCommand(driver, driver.aeron());
-            awaitCommand(driver, gateway.aeron());
+                DriverHandle gateway = DriverHandle.forClient(DriverConfig.external(driver.directory()), 1)) {
+            awaitCommand(driver, driver);
+            awaitCommand(driver, gateway);
             for (int jump = 0; jump < 3; jump++) {
                 wallOffsetNs.addAndGet(TimeUnit.HOURS.toNanos(wallHours));
                 monotonicOffsetNs.addAndGet(TimeUnit.HOURS.toNanos(monotonicHours));
                 run(driver, TimeUnit.SECONDS.toNanos(3));
-                awaitCommand(driver, driver.aeron());
-                awaitCommand(driver, gateway.aeron());
+                awaitCommand(driver, driver);
+                awaitCommand(driver, gateway);
             }
             assertThat(clientTimeouts(driver)).isZero();
         }
@@ -49,14 +48,14 @@ class ClientLivenessMonitorTest {
                         .aeronDirectoryName(driver.directory().toString())
                         .useConductorAgentInvoker(true))) {
             killed.asyncAddSubscription("aeron:ipc", 1);
-            awaitCommand(driver, driver.aeron());
+            awaitCommand(driver, driver);
             assertThat(killed.context().toDriverBuffer().tryClaim(1, 64)).isPositive();
 
             run(driver, ClientLivenessMonitor.CHECK_INTERVAL_NS);
             assertThat(clientTimeouts(driver)).isZero();
             run(driver, 2 * ClientLivenessMonitor.CHECK_INTERVAL_NS);
             assertThat(clientTimeouts(driver)).isOne();
-            awaitCommand(driver, driver.aeron());
+            awaitCommand(driver, driver);
         }
     }
 
@@ -64,10 +63,12 @@ class ClientLivenessMonitorTest {
     void clientInTheSameProcessNoticesThatTheDriverHasClosed() {
         DriverHandle driver = launch(DriverThreadingMode.SHARED);
         try (driver;
-                DriverHandle gateway =
-                        DriverHandle.open(DriverConfig.external(driver.directory()), "gateway", clocks)) {
+                DriverHandle gateway = DriverHandle.forClient(DriverConfig.external(driver.directory()), 1)) {
             driver.close();
-            Wait.until("the client closes", gateway.aeron()::isClosed);
+            Wait.until("the client closes", () -> {
+                gateway.doWork();
+                return gateway.aeron().isClosed();
+            });
         }
     }
 
@@ -86,11 +87,12 @@ class ClientLivenessMonitorTest {
         }
     }
 
-    private static void awaitCommand(DriverHandle driver, Aeron client) {
-        long registrationId = client.asyncAddSubscription("aeron:ipc", 1);
+    private static void awaitCommand(DriverHandle driver, DriverHandle client) {
+        long registrationId = client.aeron().asyncAddSubscription("aeron:ipc", 1);
         Wait.until("the driver responds", () -> {
             driver.doWork();
-            return client.getSubscription(registrationId) != null;
+            client.doWork();
+            return client.aeron().getSubscription(registrationId) != null;
         });
     }
 

@@ -2,9 +2,11 @@ package io.grape.transport.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -62,6 +64,33 @@ class WakeableIdleStrategyTest {
         conditionEvaluated.set(false);
         producer.idle(1);
         assertThat(conditionEvaluated).isFalse();
+    }
+
+    @Test
+    void workOrAWakeupEndsTheQuietState() {
+        WakeableIdleStrategy idle = WakeableIdleStrategy.backingOff(FOREVER_NS, FOREVER_NS);
+        idle.enableQuietParks(FOREVER_NS);
+        for (Runnable activity : List.<Runnable>of(idle::wake, () -> idle.idle(1))) {
+            while (!idle.isQuiet()) {
+                // Ends the park like a timeout.
+                LockSupport.unpark(Thread.currentThread());
+                idle.idle(0);
+            }
+            activity.run();
+            assertThat(idle.isQuiet()).isFalse();
+        }
+    }
+
+    @Test
+    void pollingResumesWithoutAnInterveningBusyCycle() {
+        WakeableIdleStrategy idle = new WakeableIdleStrategy(IdleMode.BACKOFF, WakeableIdleStrategy.SIGNALLED_PARK_NS);
+        AtomicInteger deepParks = new AtomicInteger();
+        idle.enableDeepIdle(FOREVER_NS, () -> deepParks.incrementAndGet() > 1);
+        idle.requirePollingWhen(() -> deepParks.get() > 0);
+
+        while (deepParks.get() < 5) {
+            idle.idle(0);
+        }
     }
 
     @Test

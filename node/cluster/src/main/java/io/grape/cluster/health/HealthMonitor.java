@@ -28,7 +28,8 @@ import org.agrona.concurrent.NanoClock;
  * The other methods are thread-safe and never wait for another thread.
  */
 public final class HealthMonitor implements Agent {
-    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** Time between observations. */
+    public static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final HostedGroups groups;
     private final ClusterState cluster;

@@ -37,8 +37,13 @@ public final class LatencyRecorder {
     /** Adds all samples recorded so far to a histogram. Thread-safe. */
     synchronized void addTo(Histogram target) {
         interval = recorder.getIntervalHistogram(interval);
-        total.add(interval);
-        target.add(total);
+        // Adding visits every bucket, and an idle node samples all of its recorders twice per second.
+        if (interval.getTotalCount() > 0) {
+            total.add(interval);
+        }
+        if (total.getTotalCount() > 0) {
+            target.add(total);
+        }
     }
 
     /** Returns the sum of all recorded durations. Thread-safe. */

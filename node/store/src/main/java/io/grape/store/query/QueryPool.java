@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -73,6 +74,9 @@ public final class QueryPool implements Agent {
     private long bytes;
     private long spareBytes;
     private volatile boolean isClosed;
+
+    /** The number of reads in {@link #finished} that failed or must restart. */
+    private final AtomicInteger unanswered = new AtomicInteger();
 
     /** The unfinished reads of one session. */
     private static final class SessionReads {
@@ -226,6 +230,9 @@ public final class QueryPool implements Agent {
     public int doWork() {
         int work = 0;
         for (QueuedRead read = finished.poll(); read != null; read = finished.poll()) {
+            if (read.outcome != ErrorCode.OK) {
+                unanswered.decrementAndGet();
+            }
             if (read.level == CONTROL) {
                 controlReads--;
                 complete(read);
@@ -281,6 +288,15 @@ public final class QueryPool implements Agent {
         return controlReads > 0;
     }
 
+    /**
+     * Returns whether a worker that has finished a read must wake the ingress thread: a read is unanswered, or others
+     * may be waiting for their session's turn. Otherwise, collection can wait for the next duty cycle. Thread-safe.
+     */
+    @HotPath
+    public boolean needsCollection() {
+        return unanswered.get() > 0 || counters.pending.get() > workers;
+    }
+
     /** Returns the pool's counters. Thread-safe. */
     public QueryCounters counters() {
         return counters;
@@ -296,6 +312,9 @@ public final class QueryPool implements Agent {
     /** Hands back a read whose outcome is set. Called by workers. */
     @HotPath
     void finish(QueuedRead read) {
+        if (read.outcome != ErrorCode.OK) {
+            unanswered.incrementAndGet();
+        }
         finished.add(read);
     }
 

@@ -88,6 +88,25 @@ class QueryPoolTest {
     }
 
     @Test
+    void workerWakesIngressOnlyForAnErrorOrFurtherReads() {
+        submit(1, 1, SHORT);
+        worker.doWork();
+        assertThat(pool.needsCollection()).isFalse();
+
+        submit(2, 2, SHORT);
+        closedSessions.add(2L);
+        worker.doWork();
+        assertThat(pool.needsCollection()).isTrue();
+        pool.doWork();
+        assertThat(pool.needsCollection()).isFalse();
+
+        submit(1, 3, SHORT);
+        submit(1, 4, SHORT);
+        worker.doWork();
+        assertThat(pool.needsCollection()).isTrue();
+    }
+
+    @Test
     void statusDoesNotWaitForSearches() {
         IntStream.range(0, QueryPool.MAX_READS).forEach(id -> submit(id, id, LONG));
         var status = new StatusEncoder().wrapAndApplyHeader(frame, 0, header);
