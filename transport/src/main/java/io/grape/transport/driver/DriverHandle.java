@@ -561,6 +561,8 @@ public final class DriverHandle implements AutoCloseable {
         for (int cycle = 0; cycle < MAX_DRAIN_CYCLES && !aeron.isClosed() && doWork() > 0; cycle++) {
             Thread.onSpinWait();
         }
+        // A closed client must not keep its node reachable.
+        host = null;
         CloseHelper.closeAll(aeron, driver, selector, lock);
     }
 }

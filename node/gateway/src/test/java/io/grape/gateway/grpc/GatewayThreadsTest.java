@@ -2,12 +2,12 @@ package io.grape.gateway.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.HitCursor;
-import io.grape.client.PointBatch;
-import io.grape.client.SearchCallback;
-import io.grape.client.WriteCallback;
+import io.grape.client.bulk.PointBatch;
+import io.grape.client.callback.HitCursor;
+import io.grape.client.callback.SearchCallback;
+import io.grape.client.callback.WriteCallback;
+import io.grape.client.collection.Consistency;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.Gateway;
 import io.grape.gateway.TestCluster;
