@@ -1,6 +1,7 @@
 package io.grape.chaos;
 
 import io.grape.cli.OptionRules;
+import io.grape.raft.journal.JournalBackEnd;
 import io.grape.testbed.DiskMode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -91,6 +92,9 @@ final class ChaosCommand implements Callable<Integer> {
     @Nullable
     private Threading threading;
 
+    @Option(names = "--mapped-journal", description = "Append to the journals through memory mappings")
+    private boolean isJournalMapped;
+
     @Override
     public Integer call() throws IOException {
         OptionRules.of(spec).positive("--runs", "--minutes");
@@ -119,7 +123,8 @@ final class ChaosCommand implements Callable<Integer> {
                     diskMode,
                     defect,
                     faults,
-                    threading == null ? Threading.ofSeed(firstSeed + run) : threading);
+                    threading == null ? Threading.ofSeed(firstSeed + run) : threading,
+                    isJournalMapped ? JournalBackEnd.MAPPED : JournalBackEnd.WRITE);
             ChaosResult result = ChaosRun.run(settings, out);
             result.print(out, settings.command());
             failedRuns += result.violations().isEmpty() ? 0 : 1;

@@ -12,6 +12,7 @@ import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.PlacementSettings;
+import io.grape.raft.journal.JournalBackEnd;
 import io.grape.shards.ShardTable;
 import io.grape.simulation.linearizability.CheckReport;
 import io.grape.simulation.linearizability.LinearizabilityChecker;
@@ -60,15 +61,6 @@ public final class ChaosRun {
     /** Startup can take a minute on a busy machine, and a power cut during startup has no writes to lose. */
     private static final Duration WRITE_RESUME_TIMEOUT = Duration.ofSeconds(90);
 
-    /** Lowers the defaults so that a short run exercises checkpoints, snapshots and segment recycling. */
-    private static final String SHORT_LOG_CONFIG = """
-            journal:
-              segment-mib: 16
-            checkpoint:
-              entries: 150
-              trailing-entries: 100
-            """;
-
     private final Settings settings;
     private final RandomGenerator random;
     private final PrintWriter progress;
@@ -101,6 +93,7 @@ public final class ChaosRun {
      * @param defect name of a {@link Mutant}, or null to run unmodified code
      * @param faults names of the fault kinds to inject, or empty for all
      * @param threading threading mode of the nodes
+     * @param journal journal back end of the nodes
      */
     public record Settings(
             long seed,
@@ -111,7 +104,8 @@ public final class ChaosRun {
             DiskMode disks,
             @Nullable String defect,
             List<String> faults,
-            Threading threading) {
+            Threading threading,
+            JournalBackEnd journal) {
         /** Makes an immutable copy of the list. */
         public Settings {
             faults = List.copyOf(faults);
@@ -123,7 +117,7 @@ public final class ChaosRun {
                     + (groups == 0 ? "" : " --groups " + groups)
                     + (faults.isEmpty() ? "" : " --faults " + String.join(",", faults))
                     + (defect == null ? "" : " --defect " + defect)
-                    + " --threading " + threading
+                    + " --threading " + threading + (journal == JournalBackEnd.MAPPED ? " --mapped-journal" : "")
                     + (disks == DiskMode.SHARED ? " --shared-disk" : "");
         }
 
@@ -179,9 +173,9 @@ public final class ChaosRun {
         Mutant defect = settings.defect() == null ? null : Mutant.of(settings.defect());
 
         // Limits differ per node, so each new leader has to replicate a change of limits.
-        IntFunction<String> configuration = node ->
-                SHORT_LOG_CONFIG + settings.threading().configuration(node) + NodeYaml.limitsFor(settings.groups())
-                        + "  max-clients: " + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
+        IntFunction<String> configuration = node -> shortLogConfig(settings.journal())
+                + settings.threading().configuration(node) + NodeYaml.limitsFor(settings.groups()) + "  max-clients: "
+                + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
         FaultyCluster.Options options = new FaultyCluster.Options(
                 settings.threading().jvmOptions(),
                 settings.groups(),
@@ -464,5 +458,17 @@ public final class ChaosRun {
             violations.add("linearizability check was inconclusive for keys " + report.undecidedKeys());
         }
         return report;
+    }
+
+    /** Lowers the defaults so that a short run exercises checkpoints, snapshots and segment recycling. */
+    private static String shortLogConfig(JournalBackEnd journal) {
+        return """
+            journal:
+              segment-mib: 16
+              back-end: %s
+            checkpoint:
+              entries: 150
+              trailing-entries: 100
+            """.formatted(journal.configName());
     }
 }

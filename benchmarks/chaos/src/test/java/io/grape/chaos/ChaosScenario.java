@@ -2,6 +2,7 @@ package io.grape.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.raft.journal.JournalBackEnd;
 import io.grape.testbed.DiskMode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A short {@code ./grape chaos} run with three nodes and 12 seconds of faults, followed by disk damage. */
 @Tag("slow")
@@ -32,6 +33,7 @@ class ChaosScenario {
         // Each bit flip waits for its repair, so this run, which CI includes, has only one kind.
         run(
                 Threading.MIXED,
+                JournalBackEnd.WRITE,
                 FAULTS.stream()
                         .filter(name -> !name.matches("(STORE|MANIFEST)_BIT_FLIP"))
                         .toList(),
@@ -39,12 +41,14 @@ class ChaosScenario {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SHARED", "DEDICATED"})
-    void holdsWithEveryNodeInTheSameMode(Threading threading, @TempDir Path directory) throws IOException {
-        run(threading, FAULTS, directory);
+    @CsvSource({"SHARED, MAPPED", "DEDICATED, WRITE"})
+    void holdsWithEveryNodeInTheSameMode(Threading threading, JournalBackEnd journal, @TempDir Path directory)
+            throws IOException {
+        run(threading, journal, FAULTS, directory);
     }
 
-    private static void run(Threading threading, List<String> faults, Path directory) throws IOException {
+    private static void run(Threading threading, JournalBackEnd journal, List<String> faults, Path directory)
+            throws IOException {
         StringWriter output = new StringWriter();
 
         ChaosRun.Settings settings = new ChaosRun.Settings(
@@ -56,7 +60,8 @@ class ChaosScenario {
                 DiskMode.detect(directory, output::write),
                 null,
                 faults,
-                threading);
+                threading,
+                journal);
 
         ChaosResult result = ChaosRun.run(settings, new PrintWriter(output));
 

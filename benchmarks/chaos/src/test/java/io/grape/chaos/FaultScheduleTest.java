@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.chaos.FaultEvent.Kind;
+import io.grape.raft.journal.JournalBackEnd;
 import io.grape.testbed.DiskMode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +67,8 @@ class FaultScheduleTest {
                 DiskMode.SHARED,
                 "dedupe-off",
                 List.of("kill-majority", "migration"),
-                Threading.AUTO);
+                Threading.AUTO,
+                JournalBackEnd.WRITE);
 
         assertThat(settings.command())
                 .isEqualTo("./grape chaos --seed 7 --nodes 5 --minutes 0.2 --groups 64 --faults kill-majority,migration"

@@ -2,6 +2,7 @@ package io.grape.benchmarks.micro;
 
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalBackEnd;
 import io.grape.raft.journal.JournalConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,9 @@ public class JournalBenchmark {
     @Param({"1", "16", "256"})
     public int entries;
 
+    @Param
+    public JournalBackEnd backEnd = JournalBackEnd.WRITE;
+
     private Path directory = Path.of("");
     private Journal journal;
     private GroupLog group;
@@ -53,8 +57,9 @@ public class JournalBenchmark {
     @Setup(Level.Trial)
     public void setUp() throws IOException {
         directory = Files.createTempDirectory("journal-benchmark");
-        journal = Journal.open(
-                JournalConfig.defaults(directory.resolve("journal"), 1, 0).withSizes(SEGMENT_BYTES, 4 << 20, 1 << 20));
+        journal = Journal.open(JournalConfig.defaults(directory.resolve("journal"), 1, 0)
+                .withSizes(SEGMENT_BYTES, 4 << 20, 1 << 20)
+                .withBackEnd(backEnd));
         group = journal.group(0);
     }
 

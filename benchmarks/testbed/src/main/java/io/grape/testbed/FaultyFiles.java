@@ -96,13 +96,17 @@ final class FaultyFiles implements FileOps {
         @Override
         public void sync() throws IOException {
             long writeCount = writes.writeCount();
+            delaySync();
+            file.sync();
+            writes.markSynced(writeCount);
+        }
+
+        private void delaySync() {
             long deadlineNs = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(faults.syncDelayUs());
             // Park in a loop, because the pipeline unparks this thread whenever it has new work.
             while (deadlineNs - System.nanoTime() > 0) {
                 LockSupport.parkNanos(deadlineNs - System.nanoTime());
             }
-            file.sync();
-            writes.markSynced(writeCount);
         }
 
         @Override
@@ -116,8 +120,17 @@ final class FaultyFiles implements FileOps {
         }
 
         @Override
+        public void writeMapped(ByteBuffer mapping, ByteBuffer source, int offset) throws IOException {
+            writes.add(offset, source.remaining());
+            file.writeMapped(mapping, source, offset);
+        }
+
+        @Override
         public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
+            long writeCount = writes.writeCount();
+            delaySync();
             file.syncMapped(mapping, offset, lengthBytes);
+            writes.markSynced(writeCount);
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.raft.journal.JournalBackEnd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -69,8 +70,14 @@ final class ClusterCommand extends BaseCommand implements Runnable {
                             names = "--sync",
                             defaultValue = "force",
                             description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}")
-                    String syncPolicy)
+                    String syncPolicy,
+            @Option(
+                            names = "--journal",
+                            defaultValue = "write",
+                            description = "Journal back end: write or mapped. Default: ${DEFAULT-VALUE}")
+                    String journal)
             throws IOException {
+        JournalBackEnd backEnd = JournalBackEnd.ofConfigName(journal);
         Path directory = Files.createDirectories(directoryOption.path());
         Optional<ClusterRecord> existing = ClusterRecord.read(directory);
         if (existing.isPresent() && !existing.get().running().isEmpty()) {
@@ -87,6 +94,7 @@ final class ClusterCommand extends BaseCommand implements Runnable {
         }
         ClusterSpec clusterSpec = ClusterSpec.sharingMachine(nodes, directory, GrapeCli.class.getName(), syncPolicy);
         try (LocalCluster cluster = LocalCluster.create(clusterSpec, true)) {
+            cluster.configure("journal: { back-end: " + backEnd.configName() + " }\n");
             cluster.startAll();
             awaitLeader(cluster);
             cluster.awaitGateways(START_TIMEOUT);

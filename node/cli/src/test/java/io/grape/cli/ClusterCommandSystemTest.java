@@ -29,10 +29,11 @@ class ClusterCommandSystemTest {
     void startsReportsAndStopsLocalCluster() {
         assertThat(run("cluster", "status", "--directory", directory.toString()))
                 .isEqualTo(ExitCode.CONFIGURATION);
-        assertThat(run("cluster", "start", "--nodes", "1", "--directory", directory.toString()))
+        assertThat(run("cluster", "start", "--nodes", "1", "--journal", "mapped", "--directory", directory.toString()))
                 .as(err.toString())
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("node 1  127.0.0.1:", "grape status --endpoints");
+        assertThat(directory.resolve("node-1/node.yaml")).content().contains("back-end: mapped");
         assertThat(run("cluster", "status", "--directory", directory.toString()))
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString()).startsWith("green");

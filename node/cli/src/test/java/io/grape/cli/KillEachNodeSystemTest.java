@@ -6,9 +6,11 @@ import io.grape.cli.demo.WriteStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +76,29 @@ class KillEachNodeSystemTest {
             cluster.processes().startAll();
             cluster.monitor().awaitLeader(TIMEOUT);
             cluster.verifyAllNodes(acknowledged);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void acknowledgedWritesSurviveKillsOfAllNodesThatSwitchTheJournalBackEnd() throws IOException {
+        try (CrashTestCluster cluster =
+                        CrashTestCluster.start(directory, "kills", TIMEOUT, REQUEST_TIMEOUT, "; seed " + seed);
+                WriteStream stream = cluster.startWrites(WRITES_PER_SECOND)) {
+            cluster.processes().configure("journal: { back-end: write }\n");
+            for (String backEnd : List.of("mapped", "mapped", "write")) {
+                cluster.awaitMoreWrites(stream, random.nextInt(200, 600));
+                for (int nodeId : cluster.processes().nodeIds()) {
+                    cluster.processes().kill(nodeId);
+                    Path config = directory.resolve("node-" + nodeId).resolve("node.yaml");
+                    Files.writeString(
+                            config, Files.readString(config).replaceFirst("back-end: \\w+", "back-end: " + backEnd));
+                }
+                cluster.processes().startAll();
+                cluster.monitor().awaitLeader(TIMEOUT);
+            }
+            cluster.awaitMoreWrites(stream, 100);
+            cluster.verifyAllNodes(stream.stop());
         }
     }
 

@@ -599,6 +599,7 @@ final class NodeBuilder {
         long minFreeBytes = Math.max(reservedBytes / 2, reservedBytes - segmentBytes);
         return JournalConfig.defaults(directory, config.nodeId(), pipelineId)
                 .withSizes(segmentBytes, MAX_BATCH_BYTES, MessageLimits.MAX_ENTRY_BYTES)
+                .withBackEnd(config.journal().backEnd())
                 .withSyncPolicy(
                         config.syncPolicy(),
                         TimeUnit.MILLISECONDS.toNanos(config.timing().syncIntervalMs()))

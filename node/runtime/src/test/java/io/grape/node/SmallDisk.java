@@ -34,6 +34,19 @@ public record SmallDisk(Path root) implements AutoCloseable {
         }
     }
 
+    /** Frees the blocks of a file after an offset, as a sparse copy or a copy-on-write file system would leave them. */
+    void deallocate(Path file, int offset) {
+        assertThat(run(
+                        "fallocate",
+                        "--punch-hole",
+                        "--offset",
+                        Integer.toString(offset),
+                        "--length",
+                        "1G",
+                        file.toString()))
+                .isTrue();
+    }
+
     void limitInodes(int total) {
         assertThat(run("mount", "-o", "remount,nr_inodes=" + total, root.toString()))
                 .isTrue();

@@ -30,6 +30,12 @@ public interface JournalFile extends Closeable {
      */
     void checkReadable(int offset, int lengthBytes) throws IOException;
 
+    /**
+     * Copies the remaining bytes of {@code source} into a writable mapping. Never returns normally if a page cannot be
+     * written. The JVM then also throws an {@link InternalError} on the calling thread, during this call or soon after.
+     */
+    void writeMapped(ByteBuffer mapping, ByteBuffer source, int offset) throws IOException;
+
     /** Makes a range of a writable mapping durable. */
     void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException;
 

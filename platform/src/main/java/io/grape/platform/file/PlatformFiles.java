@@ -2,7 +2,10 @@ package io.grape.platform.file;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
@@ -65,6 +68,8 @@ public final class PlatformFiles implements FileOps {
 
     private static final class PlatformFile implements JournalFile {
         private static final int READ_BUFFER_BYTES = 1 << 18;
+        private static final VarHandle WORD =
+                MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
         private final FileChannel channel;
 
@@ -105,6 +110,34 @@ public final class PlatformFiles implements FileOps {
         @Override
         public ByteBuffer map(boolean writable, int lengthBytes) throws IOException {
             return channel.map(writable ? MapMode.READ_WRITE : MapMode.READ_ONLY, 0, lengthBytes);
+        }
+
+        @Override
+        public void writeMapped(ByteBuffer mapping, ByteBuffer source, int offset) throws IOException {
+            try {
+                mapping.put(offset, source, source.position(), source.remaining());
+                // After SIGBUS the JVM skips the rest of the copy and continues. It throws only at a later safepoint.
+                if (!holds(mapping, offset, source)) {
+                    throw new InternalError("the copy was not completed");
+                }
+            } catch (InternalError fault) {
+                throw new IOException("a mapped page is not writable; check the disk and its free space", fault);
+            }
+            source.position(source.limit());
+        }
+
+        /** Uses plain loads, because a fault inside {@link ByteBuffer#mismatch} would crash the JVM. */
+        private static boolean holds(ByteBuffer mapping, int offset, ByteBuffer source) {
+            int length = source.remaining();
+            int i = 0;
+            while (i + Long.BYTES <= length
+                    && (long) WORD.get(mapping, offset + i) == (long) WORD.get(source, source.position() + i)) {
+                i += Long.BYTES;
+            }
+            while (i < length && mapping.get(offset + i) == source.get(source.position() + i)) {
+                i++;
+            }
+            return i == length;
         }
 
         @Override

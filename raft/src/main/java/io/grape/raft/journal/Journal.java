@@ -133,7 +133,7 @@ public final class Journal implements AutoCloseable {
                 config.nodeId(),
                 config.pipelineId(),
                 config.minFreeBytes(),
-                config.backEnd().newAppender().mapsWritable());
+                config.backEnd() == JournalBackEnd.MAPPED);
         SegmentDirectory directory = new SegmentDirectory(settings, files);
         try {
             directory.load(new SaltedFrameFinder(), mode.tolerateCorruption(), mode.syncedPosition() > 0);

@@ -2,7 +2,6 @@ package io.grape.raft.journal;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.raft.journal.segment.AppendBackEnd;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentDirectory;
@@ -25,7 +24,6 @@ final class JournalRecovery {
     private final SegmentDirectory directory;
     private final List<LiveSegment> live;
     private final RecordReplay replay;
-    private final AppendBackEnd backEnd;
     private final boolean tolerateCorruption;
 
     /**
@@ -61,7 +59,6 @@ final class JournalRecovery {
         this.directory = directory;
         this.live = directory.live();
         this.replay = replay;
-        this.backEnd = config.backEnd().newAppender();
     }
 
     /**
@@ -85,7 +82,7 @@ final class JournalRecovery {
             int length = retained.segment().length();
             rewriteUnsynced(retained, end.syncedPosition(), retained.segment() == last ? end.offset() : length);
             // A killed process leaves its last writes in the page cache. They must be durable before they are used.
-            backEnd.sync(retained.segment(), 0, length);
+            retained.segment().file().sync();
         }
         int journalSalt = SegmentDescriptor.journalSaltOf(live.getFirst().header());
         List<FaultException> corruptions = new ArrayList<>(directory.corruptions());
@@ -116,10 +113,9 @@ final class JournalRecovery {
     private void rewriteUnsynced(LiveSegment retained, long syncedPosition, int end) throws IOException {
         int from = (int) Math.max(0, syncedPosition - retained.header().basePosition());
         if (from < end) {
-            backEnd.write(
-                    retained.segment(),
-                    from,
-                    retained.segment().mapping().duplicate().position(from).limit(end));
+            // Positional under either back end, because copying a mapping onto itself would not make its pages dirty.
+            Segment segment = retained.segment();
+            segment.file().write(segment.mapping().slice(from, end - from), from);
         }
     }
 
@@ -128,7 +124,7 @@ final class JournalRecovery {
         ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
         for (int offset = end; offset < segment.length(); offset += zeros.capacity()) {
             zeros.clear().limit(Math.min(zeros.capacity(), segment.length() - offset));
-            backEnd.write(segment, offset, zeros);
+            segment.file().write(zeros, offset);
         }
     }
 }

@@ -14,7 +14,6 @@ import io.grape.platform.file.JournalFile;
 import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.record.RecordVerifier;
-import io.grape.raft.journal.segment.AppendBackEnd;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentPool;
@@ -39,7 +38,7 @@ final class JournalWriter {
 
     private final JournalConfig config;
     private final SegmentTable segments;
-    private final AppendBackEnd backEnd;
+    private final JournalBackEnd backEnd;
     private final IoFailureLatch failureLatch;
     private final BatchFrame frame;
     private final SegmentRepair repair;
@@ -66,7 +65,7 @@ final class JournalWriter {
         this.config = config;
         this.segments = segments;
         this.repair = new SegmentRepair(segments);
-        this.backEnd = config.backEnd().newAppender();
+        this.backEnd = config.backEnd();
         this.failureLatch = failureLatch;
         this.frame = new BatchFrame(config.maxBatchBytes(), config.salt());
         this.journalSalt = config.salt();

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,10 +21,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Simulates a process crash or power loss at every file operation of a workload that appends, rolls, compacts,
  * recycles and copies forward. Synced data must survive, and the journal must remain writable.
  */
+@ParameterizedClass
+@EnumSource(JournalBackEnd.class)
 class CrashPointScenario {
+    @Parameter
+    JournalBackEnd backEnd;
+
     private static final Path DIRECTORY = Path.of("virtual");
-    private static final JournalConfig CONFIG =
-            Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
 
     /** A lower bound on the state that was synced before the crash. */
     private record SyncedState(long idleLast, long busyFirst, long busyLast, long busyCommit) {}
@@ -63,7 +68,7 @@ class CrashPointScenario {
         VirtualFiles files = new VirtualFiles();
         List<Crash> crashes = new ArrayList<>();
         files.beforeOperation(operation -> crashes.add(new Crash(operation, synced, kind.of(files, random))));
-        try (Journal journal = Journal.open(CONFIG, files)) {
+        try (Journal journal = Journal.open(config(), files)) {
             run(journal);
             assertThat(journal.counters().recycledSegments()).isGreaterThan(5);
             assertThat(journal.counters().movedBytes()).isPositive();
@@ -83,7 +88,7 @@ class CrashPointScenario {
             VirtualFiles disk = first.disk().copy();
             List<Crash> second = new ArrayList<>();
             disk.beforeOperation(operation -> second.add(new Crash(operation, first.synced(), kind.of(disk, random))));
-            Journal.open(CONFIG, disk).close();
+            Journal.open(config(), disk).close();
             disk.beforeOperation(operation -> {});
             for (Crash crash : second) {
                 check(i, crash);
@@ -102,7 +107,7 @@ class CrashPointScenario {
             files.limitWrites(writeLimit);
             synced = new SyncedState(0, 0, 0, 0);
             failed = false;
-            try (Journal journal = Journal.open(CONFIG, files)) {
+            try (Journal journal = Journal.open(config(), files)) {
                 run(journal);
             } catch (FaultException ex) {
                 failed = true;
@@ -143,9 +148,13 @@ class CrashPointScenario {
         }
     }
 
-    private static void check(int number, Crash crash) {
+    private JournalConfig config() {
+        return Journals.smallConfig(DIRECTORY, backEnd).withMaxAmplification(2);
+    }
+
+    private void check(int number, Crash crash) {
         String name = "crash " + number + " before " + crash.operation();
-        try (Journal journal = Journal.open(CONFIG, crash.disk())) {
+        try (Journal journal = Journal.open(config(), crash.disk())) {
             GroupLog idle = journal.group(1);
             GroupLog busy = journal.group(2);
             assertThat(idle.lastIndex())
@@ -172,7 +181,7 @@ class CrashPointScenario {
         } catch (RuntimeException e) {
             throw new AssertionError(name, e);
         }
-        try (Journal journal = Journal.open(CONFIG, crash.disk())) {
+        try (Journal journal = Journal.open(config(), crash.disk())) {
             assertThat(journal.hardState(2))
                     .as(name)
                     .isEqualTo(new HardState(2, 2, journal.group(2).lastIndex()));

@@ -103,6 +103,14 @@ public final class FaultyFiles implements FileOps {
         }
 
         @Override
+        public void writeMapped(ByteBuffer mapping, ByteBuffer source, int offset) throws IOException {
+            if (failWrite) {
+                throw new IOException("Input/output error (injected write)");
+            }
+            file.writeMapped(mapping, source, offset);
+        }
+
+        @Override
         public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
             failOrCount();
             file.syncMapped(mapping, offset, lengthBytes);

@@ -17,18 +17,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(JournalBackEnd.class)
 class JournalFaultTest {
+    @Parameter
+    JournalBackEnd backEnd;
+
     @TempDir
     Path directory;
 
     private final FaultyFiles files = new FaultyFiles();
 
-    @ParameterizedTest(name = "({0})")
-    @EnumSource(JournalBackEnd.class)
-    void failedSyncIsPermanentAndNotRetried(JournalBackEnd backEnd) {
+    @Test
+    void failedSyncIsPermanentAndNotRetried() {
         try (Journal journal = Journal.open(Journals.smallConfig(directory, backEnd), files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 10);
@@ -46,9 +51,22 @@ class JournalFaultTest {
         }
     }
 
+    /** After a failed sync, the kernel writes those pages only if they are written again. */
+    @Test
+    void recoveryRewritesBatchesThatMayNotBeOnDisk() {
+        long end;
+        try (Journal journal = open()) {
+            append(journal.group(1), 1, 10);
+            end = journal.flush() % Journals.SEGMENT_BYTES;
+        }
+        files.lastWriteEnd = 0;
+        open().close();
+        assertThat(files.lastWriteEnd).isEqualTo(end);
+    }
+
     @Test
     void failedWriteIsPermanent() {
-        try (Journal journal = Journals.open(directory, files)) {
+        try (Journal journal = open()) {
             append(journal.group(1), 1, 10);
             files.failWrite = true;
             assertFatal(journal::flush);
@@ -69,7 +87,7 @@ class JournalFaultTest {
     @Test
     @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
     void fullDiskRejectsRollUntilSpaceIsFreed() {
-        try (Journal journal = Journals.open(directory, files)) {
+        try (Journal journal = open()) {
             GroupLog log = journal.group(1);
             // The checks below rely on the spare segment, which is created in the background.
             while (journal.segmentAvailability() != SegmentPool.Availability.READY) {
@@ -111,7 +129,7 @@ class JournalFaultTest {
     @Test
     @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
     void preallocationErrorIsReportedToWriter() {
-        try (Journal journal = Journals.open(directory, files)) {
+        try (Journal journal = open()) {
             files.failWithOutOfMemory = true;
             FaultException failure = fillUntilRejected(journal, journal.group(1));
             assertThat(failure.severity()).isEqualTo(Severity.FAIL_NODE);
@@ -122,7 +140,7 @@ class JournalFaultTest {
     @Test
     void fullDiskAtStartupReportsRequiredSpace() {
         files.usableBytes = 4095;
-        assertThatThrownBy(() -> Journals.open(directory, files))
+        assertThatThrownBy(() -> open())
                 .isInstanceOfSatisfying(
                         FaultException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_SPACE))
                 .hasMessageContaining("4096 bytes")
@@ -139,7 +157,7 @@ class JournalFaultTest {
 
     @Test
     void syncAgentPublishesOnlySyncedPositions() {
-        try (Journal journal = Journals.open(directory, files)) {
+        try (Journal journal = open()) {
             RecordingListener listener = new RecordingListener();
             JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, listener);
             assertThat(agent.doWork()).isZero();
@@ -160,7 +178,7 @@ class JournalFaultTest {
 
     @Test
     void syncAgentReportsFailureWithoutAdvancingPosition() {
-        try (Journal journal = Journals.open(directory, files)) {
+        try (Journal journal = open()) {
             RecordingListener listener = new RecordingListener();
             JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, listener);
             append(journal.group(1), 1, 10);
@@ -176,8 +194,7 @@ class JournalFaultTest {
 
     @Test
     void asyncPolicyAcknowledgesImmediatelyAndSyncsAfterInterval() {
-        JournalConfig config =
-                Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.ASYNC, 1_000_000);
+        JournalConfig config = Journals.smallConfig(directory, backEnd).withSyncPolicy(SyncPolicy.ASYNC, 1_000_000);
         long[] nowNs = {5};
         try (Journal journal = Journal.open(config, files)) {
             JournalSyncAgent agent = new JournalSyncAgent(journal, () -> nowNs[0], new RecordingListener());
@@ -202,8 +219,7 @@ class JournalFaultTest {
 
     @Test
     void nonePolicyAcknowledgesWithoutSync() {
-        JournalConfig config =
-                Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
+        JournalConfig config = Journals.smallConfig(directory, backEnd).withSyncPolicy(SyncPolicy.NONE, 1);
         try (Journal journal = Journal.open(config, files)) {
             JournalSyncAgent agent = new JournalSyncAgent(journal, () -> Long.MAX_VALUE, new RecordingListener());
             append(journal.group(1), 1, 10);
@@ -227,5 +243,9 @@ class JournalFaultTest {
         public void onSyncFailed(FaultException failure) {
             fault = failure;
         }
+    }
+
+    private Journal open() {
+        return Journal.open(Journals.smallConfig(directory, backEnd), files);
     }
 }

@@ -26,6 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalRecoveryTest {
+    JournalBackEnd backEnd = JournalBackEnd.WRITE;
+
     @TempDir
     Path root;
 
@@ -46,7 +48,7 @@ class JournalRecoveryTest {
     /** Writes four batches to one segment, covering entry, hard state, truncation and snapshot mark records. */
     private Path fourBatches() {
         Path directory = root.resolve("four");
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             GroupLog first = journal.group(1);
             GroupLog second = journal.group(2);
             append(first, 1, 40);
@@ -133,13 +135,13 @@ class JournalRecoveryTest {
         }
     }
 
-    private static void assertTruncatedAndUsable(Path directory) {
-        try (Journal journal = Journals.open(directory)) {
+    private void assertTruncatedAndUsable(Path directory) {
+        try (Journal journal = open(directory)) {
             assertThreeBatches(journal);
             append(journal.group(1), 7, 50);
             journal.flush();
         }
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             assertEntry(journal.group(1), 3, 7, 50);
             assertThat(journal.group(1).lastIndex()).isEqualTo(3);
             assertThat(journal.tornBytes()).isZero();
@@ -156,7 +158,7 @@ class JournalRecoveryTest {
             byte[] flipped = intact.clone();
             flipped[offset] ^= (byte) (1 << (offset & 7));
             Files.write(file, flipped);
-            assertThatThrownBy(() -> Journals.open(directory))
+            assertThatThrownBy(() -> open(directory))
                     .as("bit flip at %d", offset)
                     .isInstanceOfSatisfying(FaultException.class, e -> {
                         assertThat(e.code()).isEqualTo(ErrorCode.DATA_CORRUPT);
@@ -168,7 +170,7 @@ class JournalRecoveryTest {
             assertThat(Files.readAllBytes(file)).isEqualTo(flipped);
         }
         Files.write(file, intact);
-        Journals.open(directory).close();
+        open(directory).close();
     }
 
     @Test
@@ -176,7 +178,7 @@ class JournalRecoveryTest {
         Path directory = root.resolve("behind");
         byte[] intact;
         int[] frames;
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             for (int i = 0; i < 3; i++) {
                 append(journal.group(1), 1, 40);
                 journal.flush();
@@ -196,13 +198,13 @@ class JournalRecoveryTest {
             byte[] torn = intact.clone();
             torn[offset] ^= 4;
             Files.write(file, torn);
-            try (Journal journal = Journals.open(directory)) {
+            try (Journal journal = open(directory)) {
                 assertThat(journal.group(1).lastIndex()).as("byte %d", offset).isEqualTo(1);
                 assertThat(journal.tornBytes()).isPositive();
             }
             withLaterBatch[offset] ^= 4;
             Files.write(file, withLaterBatch);
-            assertThatThrownBy(() -> Journals.open(directory))
+            assertThatThrownBy(() -> open(directory))
                     .as("byte %d", offset)
                     .isInstanceOf(FaultException.class)
                     .hasMessageContaining("records that this offset was synced");
@@ -216,7 +218,7 @@ class JournalRecoveryTest {
         Path file = segments(directory).getFirst();
         int record = frameOffsets(Files.readAllBytes(file))[0] + RecordDescriptor.BATCH_HEADER_LENGTH;
         Journals.flipBit(file, record + RecordDescriptor.HEADER_LENGTH + 3L, 5);
-        assertThatThrownBy(() -> Journals.open(directory))
+        assertThatThrownBy(() -> open(directory))
                 .hasMessageContaining("offset " + record)
                 .hasMessageContaining("ENTRY of group 1")
                 .hasMessageContaining("sequence 0");
@@ -225,7 +227,7 @@ class JournalRecoveryTest {
     @Test
     void bitFlipInAnyBatchOfEarlierSegmentIsRejected() throws IOException {
         Path directory = root.resolve("rolled");
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             for (int i = 0; i < 30; i++) {
                 append(journal.group(1), 1, 400);
                 journal.flush();
@@ -238,7 +240,7 @@ class JournalRecoveryTest {
         int[] frames = frameOffsets(intact);
         for (int frame = 0; frame + 1 < frames.length; frame++) {
             Journals.flipBit(files.get(1), frames[frame] + 60L, 1);
-            assertThatThrownBy(() -> Journals.open(directory)).isInstanceOf(FaultException.class);
+            assertThatThrownBy(() -> open(directory)).isInstanceOf(FaultException.class);
             Files.write(files.get(1), intact);
         }
     }
@@ -246,7 +248,7 @@ class JournalRecoveryTest {
     @Test
     void corruptSegmentHeaderIsRejected() throws IOException {
         Path directory = root.resolve("headers");
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             for (int i = 0; i < 30; i++) {
                 append(journal.group(1), 1, 400);
                 journal.flush();
@@ -257,7 +259,7 @@ class JournalRecoveryTest {
             byte[] intact = Files.readAllBytes(file);
             for (int offset = 0; offset < SegmentDescriptor.HEADER_CRC_OFFSET + 4; offset++) {
                 Journals.flipBit(file, offset, offset & 7);
-                assertThatThrownBy(() -> Journals.open(directory))
+                assertThatThrownBy(() -> open(directory))
                         .as("%s at %d", file, offset)
                         .isInstanceOfSatisfying(
                                 FaultException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
@@ -265,13 +267,13 @@ class JournalRecoveryTest {
                 Files.write(file, intact);
             }
         }
-        Journals.open(directory).close();
+        open(directory).close();
     }
 
     @Test
     void missingSegmentIsRejected() throws IOException {
         Path directory = root.resolve("missing");
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             for (int i = 0; i < 40; i++) {
                 append(journal.group(1), 1, 400);
                 journal.flush();
@@ -283,7 +285,7 @@ class JournalRecoveryTest {
             Path copy = root.resolve("missing" + missing);
             Journals.copy(directory, copy);
             Files.delete(copy.resolve(String.valueOf(files.get(missing).getFileName())));
-            assertThatThrownBy(() -> Journals.open(copy)).isInstanceOf(FaultException.class);
+            assertThatThrownBy(() -> open(copy)).isInstanceOf(FaultException.class);
         }
     }
 
@@ -292,14 +294,14 @@ class JournalRecoveryTest {
         Path directory = fourBatches();
         Files.write(directory.resolve("00000077.journal"), new byte[1000]);
         Files.write(directory.resolve("00000078.journal"), new byte[Journals.SEGMENT_BYTES]);
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             assertThat(journal.group(1).lastIndex()).isEqualTo(3);
             assertThat(directory.resolve("00000077.journal")).doesNotExist();
             assertThat(directory.resolve("00000078.journal")).doesNotExist();
         }
         Path file = segments(directory).getFirst();
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 2000));
-        assertThatThrownBy(() -> Journals.open(directory))
+        assertThatThrownBy(() -> open(directory))
                 .isInstanceOf(FaultException.class)
                 .hasMessageContaining("2000 bytes long");
     }
@@ -307,14 +309,14 @@ class JournalRecoveryTest {
     @Test
     void staleBytesOfARecycledSegmentAreNeverReadAsNew() throws IOException {
         Path directory = root.resolve("recycled");
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             append(journal.group(1), 1, 40);
             journal.flush();
         }
         Path file = segments(directory).getFirst();
         byte[] old = Files.readAllBytes(file);
         int[] frames = frameOffsets(old);
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             append(journal.group(1), 1, 40);
             journal.flush();
             append(journal.group(1), 1, 40);
@@ -328,7 +330,7 @@ class JournalRecoveryTest {
         byte[] stale = resalted(current, allFrames[2], allFrames[3], otherSalt);
         System.arraycopy(stale, 0, current, allFrames[2], stale.length);
         Files.write(file, current);
-        try (Journal journal = Journals.open(directory)) {
+        try (Journal journal = open(directory)) {
             assertThat(journal.group(1).lastIndex()).isEqualTo(2);
             assertThat(journal.tornBytes()).isZero();
         }
@@ -357,8 +359,8 @@ class JournalRecoveryTest {
     @ValueSource(strings = {"async", "none"})
     void relaxedPoliciesTruncateAtFirstUnsyncedGap(String policy) throws IOException {
         Path directory = root.resolve(policy);
-        JournalConfig config = Journals.smallConfig(directory, JournalBackEnd.WRITE)
-                .withSyncPolicy(SyncPolicy.ofConfigName(policy), 1_000);
+        JournalConfig config =
+                Journals.smallConfig(directory, backEnd).withSyncPolicy(SyncPolicy.ofConfigName(policy), 1_000);
         try (Journal journal = Journal.open(config)) {
             for (int i = 0; i < 20; i++) {
                 append(journal.group(1), 1, 400);
@@ -390,7 +392,7 @@ class JournalRecoveryTest {
     @Test
     void rejectsWrongOwnerNewerFormatAndWrongSegmentSize() throws IOException {
         Path directory = fourBatches();
-        JournalConfig config = Journals.smallConfig(directory, JournalBackEnd.WRITE);
+        JournalConfig config = Journals.smallConfig(directory, backEnd);
         assertRejected(ErrorCode.INVALID_CONFIGURATION, config.withSizes(8192, 2048, 512));
         JournalConfig foreign = JournalConfig.defaults(directory, 2, 0).withSizes(4096, 2048, 512);
         assertRejected(ErrorCode.DATA_OWNED_BY_OTHER_NODE, foreign);
@@ -410,5 +412,9 @@ class JournalRecoveryTest {
         assertThatThrownBy(() -> Journal.open(config))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    private Journal open(Path directory) {
+        return Journal.open(Journals.smallConfig(directory, backEnd));
     }
 }

@@ -9,17 +9,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Simulates power loss with batches in flight. Unsynced sectors survive at random. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(JournalBackEnd.class)
 class PowerCutScenario {
+    @Parameter
+    JournalBackEnd backEnd;
+
     private static final Path DIRECTORY = Path.of("virtual");
 
-    @ParameterizedTest(name = "(one batch in flight, {0})")
-    @EnumSource(JournalBackEnd.class)
-    void syncedBatchesSurviveAndTornBatchIsTruncated(JournalBackEnd backEnd) {
+    @Test
+    void syncedBatchesSurviveAndTornBatchIsTruncated() {
         JournalConfig config = Journals.smallConfig(DIRECTORY, backEnd);
         for (int seed = 0; seed < 400; seed++) {
             Random random = new Random(seed);
@@ -57,10 +64,10 @@ class PowerCutScenario {
         }
     }
 
-    private static void runFourIncarnations(SyncPolicy policy, int seed) {
+    private void runFourIncarnations(SyncPolicy policy, int seed) {
         // Multi-page segments exercise the zero padding after batches.
         int segmentBytes = seed < 800 ? Journals.SEGMENT_BYTES : 4 * Journals.SEGMENT_BYTES;
-        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE)
+        JournalConfig config = Journals.smallConfig(DIRECTORY, backEnd)
                 .withSizes(segmentBytes, 2048, 512)
                 .withSyncPolicy(policy, 1_000_000);
         Random random = new Random(seed);

@@ -231,8 +231,19 @@ final class VirtualFiles implements FileOps {
         }
 
         @Override
+        public void writeMapped(ByteBuffer mapping, ByteBuffer source, int offset) throws IOException {
+            // Unlike a system call, a copy can be interrupted within a sector.
+            int half = source.remaining() / 2;
+            write(source.slice(source.position(), half), offset);
+            write(source.position(source.position() + half), offset + half);
+        }
+
+        @Override
         public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) {
-            sync();
+            owner.notifyBefore("syncing a range of " + path);
+            synchronized (this) {
+                disk.put(offset, cache, offset, lengthBytes);
+            }
         }
 
         @Override

@@ -148,6 +148,11 @@ final class VirtualFile implements JournalFile {
 
     /** Unsupported, because {@link #map} never returns a writable mapping. */
     @Override
+    public void writeMapped(ByteBuffer mapping, ByteBuffer source, int offset) {
+        throw new UnsupportedOperationException("writable mappings are not supported");
+    }
+
+    @Override
     public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) {
         throw new UnsupportedOperationException("writable mappings are not supported");
     }

@@ -138,6 +138,12 @@ public final class ConfigKeys {
                     config -> config.timing().leasePercent()),
             new ConfigKey(
                     "journal",
+                    "back-end",
+                    "write or mapped",
+                    "How the journal is appended to: with positional writes (write) or through a memory mapping (mapped)",
+                    config -> config.journal().backEnd().configName()),
+            new ConfigKey(
+                    "journal",
                     "segment-mib",
                     MIB,
                     "Size of each journal segment file, which is preallocated with zeros",

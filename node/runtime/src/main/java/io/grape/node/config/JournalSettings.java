@@ -1,13 +1,16 @@
 package io.grape.node.config;
 
+import io.grape.raft.journal.JournalBackEnd;
+
 /**
- * Journal size and checkpoint settings.
+ * Journal and checkpoint settings.
  *
  * @param segmentMib size of each segment file, which is preallocated with zeros
  * @param minFreeMib free disk space below which writes that add data are rejected
  * @param checkpoint when to take checkpoints, which allow the journal to be truncated
+ * @param backEnd how batches are appended
  */
-public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {
+public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint, JournalBackEnd backEnd) {
     /** Validates the settings. */
     public JournalSettings {
         // A segment must hold a batch with an entry of the maximum size.
@@ -16,6 +19,11 @@ public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings
                     "journal.segment-mib must be a power of two between 16 and 1024, but is " + segmentMib);
         }
         NodeConfig.requireAtLeast("journal.min-free-mib", minFreeMib, 0);
+    }
+
+    /** Uses positional writes. */
+    public JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {
+        this(segmentMib, minFreeMib, checkpoint, JournalBackEnd.WRITE);
     }
 
     /** Uses the default checkpoint settings. */

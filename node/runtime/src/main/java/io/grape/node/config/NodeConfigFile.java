@@ -5,6 +5,7 @@ import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.IoErrors;
+import io.grape.raft.journal.JournalBackEnd;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.security.ServerKey;
 import io.grape.store.config.IndexSettings;
@@ -259,7 +260,9 @@ public final class NodeConfigFile {
                 new JournalSettings(
                         integer("journal", "segment-mib", journal.segmentMib()),
                         integer("journal", "min-free-mib", journal.minFreeMib()),
-                        checkpoint(journal.checkpoint())),
+                        checkpoint(journal.checkpoint()),
+                        JournalBackEnd.ofConfigName(String.valueOf(orElse(
+                                value("journal", "back-end"), journal.backEnd().configName())))),
                 new AeronSettings(
                         Objects.toString(value("aeron", "bind"), null),
                         flag("aeron", "external", false),

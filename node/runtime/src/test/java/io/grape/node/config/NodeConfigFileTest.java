@@ -90,6 +90,7 @@ class NodeConfigFileTest {
                     raft: {heartbeat-ms: 0}                                  | heartbeat-ms
                     raft: {election-priority: 101}                           | raft.election-priority must be between 0 and 100
                     raft: {lease-percent: 91}                                | raft.lease-percent must be between 0 and 90
+                    journal: {back-end: direct}                              | is not one of write, mapped
                     journal: {segment-mib: 1}                                | journal.segment-mib
                     aeron: {external: true}                                  | aeron.external
                     threads: {processors: 1}                                 | threads.processors: must be a map

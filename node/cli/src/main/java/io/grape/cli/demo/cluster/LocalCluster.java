@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,6 +155,14 @@ public final class LocalCluster implements AutoCloseable {
                                 members,
                                 dataDirectory.toString().replace("'", "''"),
                                 spec.syncPolicy());
+    }
+
+    /** Adds YAML sections to the configuration of every node, with effect from its next start. */
+    public void configure(String sections) throws IOException {
+        for (int nodeId : nodeIds()) {
+            Path file = NodeProcess.configFile(spec.directory().resolve("node-" + nodeId));
+            Files.writeString(file, sections, StandardOpenOption.APPEND);
+        }
     }
 
     /** Makes the nodes use TLS on their Aeron connections, including nodes added later. Call before any node starts. */
