@@ -176,6 +176,10 @@ class GraphSearchSystemTest {
                         .ef())
                 .isEqualTo(4096);
 
+        assertDefaultEfApplies(client, points, query);
+    }
+
+    private static void assertDefaultEfApplies(GrapeClient client, CollectionInfo points, float[] query) {
         client.on(points).setDefaultEf(333);
         assertThat(client.on(points)
                         .query(QueryRequest.nearest(query).limit(1))
