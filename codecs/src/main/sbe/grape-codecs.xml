@@ -288,6 +288,7 @@
         <field name="commitIndex" id="14" type="int64" sinceVersion="2" description="Node's commit index; the client's initial knownIndex"/>
         <field name="groupId" id="15" type="int32" sinceVersion="3" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
         <field name="isShared" id="16" type="BooleanType" sinceVersion="5" description="Whether the session is shared; otherwise it has the rights of the key that opened it"/>
+        <field name="featureVersion" id="17" type="int32" sinceVersion="5" description="Feature version that the group has activated; 0 if the session was rejected"/>
         <group name="members" id="10" dimensionType="groupSizeEncoding" description="Cluster members">
             <field name="nodeId" id="11" type="int32" description="Node id"/>
             <data name="ingressEndpoint" id="12" type="varStringEncoding" description="host:port for clients"/>

@@ -12,7 +12,6 @@ import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.StatusDecoder;
-import io.grape.codecs.sbe.StatusReplyEncoder;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.transport.ClientEgress;
@@ -167,7 +166,8 @@ final class FakeNode implements AutoCloseable {
                 isRejected ? "session rejected" : "");
         new SessionEventEncoder()
                 .wrap(new UnsafeBuffer(event), MessageHeaderEncoder.ENCODED_LENGTH)
-                .maxMessageLength(cluster.maxMessageLength);
+                .maxMessageLength(cluster.maxMessageLength)
+                .featureVersion(cluster.featureVersion);
         send(egress, event);
     }
 
@@ -175,9 +175,6 @@ final class FakeNode implements AutoCloseable {
         if (request.templateId() == StatusDecoder.TEMPLATE_ID) {
             byte[] status = ReplyFrames.status(
                     request.sessionId(), request.correlationId(), nodeId, cluster.leader, cluster.term);
-            new StatusReplyEncoder()
-                    .wrap(new UnsafeBuffer(status), MessageHeaderEncoder.ENCODED_LENGTH)
-                    .activeFeatureVersion(cluster.featureVersion);
             reply(request, status);
             return;
         }

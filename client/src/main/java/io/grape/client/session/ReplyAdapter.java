@@ -79,6 +79,7 @@ final class ReplyAdapter implements MessageHandler {
                 requests.onKnownIndex(
                         groupId == SessionEventDecoder.groupIdNullValue() ? LeaderCache.METADATA_GROUP : groupId,
                         sessionEvent.commitIndex());
+                sessions.onFeatureVersion(sessionEvent.featureVersion());
                 sessions.onEvent(sessionEvent, nowNs);
             }
             default -> onOperationReply(templateId, buffer, offset, length);

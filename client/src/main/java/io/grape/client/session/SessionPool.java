@@ -250,7 +250,7 @@ final class SessionPool {
         if (leaderChanged) {
             notifyLeaderChanged(LeaderCache.METADATA_GROUP);
         }
-        session.ping();
+        session.requestRoutes();
         view.firstSession.complete(nodeId);
     }
 

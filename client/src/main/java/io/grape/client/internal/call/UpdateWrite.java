@@ -119,10 +119,10 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         Part part = encode(group, whole, splitter);
         UpdateDecoder update = part.request().view().decode(new UpdateDecoder());
         update.skipShards();
-        byte[] body = new byte[update.operationsLength()];
-        update.getOperations(body, 0, body.length);
+        int bodyOffset = update.limit() + UpdateDecoder.operationsHeaderLength();
         try {
-            long decodedBytes = BatchHeap.estimate(body, BatchHeap.MIN_SHARE_BYTES);
+            long decodedBytes = BatchHeap.estimate(
+                    update.buffer().byteArray(), bodyOffset, update.operationsLength(), BatchHeap.MIN_SHARE_BYTES);
             return decodedBytes + UpdateCost.check(whole.operations) <= BatchHeap.MIN_SHARE_BYTES ? part : null;
         } catch (GrapeException tooExpensive) {
             return null;

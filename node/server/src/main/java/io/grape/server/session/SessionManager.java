@@ -1,6 +1,7 @@
 package io.grape.server.session;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.BooleanType;
@@ -396,6 +397,8 @@ public final class SessionManager implements AutoCloseable {
                 .maxBatchPoints(limits.maxBatchPoints())
                 .commitIndex(isRejected ? 0 : status.commitIndex())
                 .groupId(group.groupId())
+                .featureVersion(
+                        isRejected ? FeatureVersion.UNKNOWN : group.state().featureVersion())
                 .isShared(session.callers() == null ? BooleanType.FALSE : BooleanType.TRUE);
         SessionEventEncoder.MembersEncoder membersEncoder = event.membersCount(visibleMembers.size());
         for (MemberConfig member : visibleMembers) {
