@@ -7,23 +7,6 @@ import io.grape.platform.HotPath;
 
 /** Handles admin requests that do not go through the client write path. Called only on the inbound agent's thread. */
 public interface AdminRequests {
-    /** Rejects every request as unsupported. */
-    AdminRequests NONE = new AdminRequests() {
-        @Override
-        public ErrorCode join(RequestView request) {
-            return ErrorCode.UNSUPPORTED_VERSION;
-        }
-
-        @Override
-        public ErrorCode changePlacement(RequestView request) {
-            return ErrorCode.UNSUPPORTED_VERSION;
-        }
-
-        @Override
-        public ErrorCode queryPlacement(RequestView request) {
-            return ErrorCode.UNSUPPORTED_VERSION;
-        }
-    };
 
     /**
      * Handles {@link Operation#CHANGE_PLACEMENT}. Returns {@code OK} if a reply was or will be sent, otherwise the

@@ -5,8 +5,6 @@ import io.grape.codecs.sbe.ErrorCode;
 /** Accepts requests to migrate shards. */
 @FunctionalInterface
 public interface MigrationRequester {
-    /** Rejects every request as unsupported. */
-    MigrationRequester NONE = (shard, destination, callback) -> ErrorCode.UNSUPPORTED_VERSION;
 
     /** See {@link MigrationDriver#request}. */
     ErrorCode request(int shard, int destination, Callback callback);

@@ -41,19 +41,6 @@ public record ClusterMonitor(
     /** Total load below 1% of a core is treated as noise, since migrating shards would cost more than that. */
     private static final double MIN_CPU_NS_PER_S = 10_000_000;
 
-    /** Returns an instance that monitors nothing. */
-    public static ClusterMonitor none(ShardRouter router) {
-        int shards = router.table().shardCount();
-        return new ClusterMonitor(
-                router,
-                PeerHealthMonitor.none(),
-                List::of,
-                ClusterLoads.none(shards),
-                MigrationMeter.unlimited(),
-                RebalanceSettings.MANUAL,
-                0);
-    }
-
     @Override
     public UnitStats stats() {
         int shards = router.table().shardCount();

@@ -7,8 +7,6 @@ import io.grape.store.request.ResponseSender;
 /** Handles admin requests for rebalancing. Called only on the inbound agent's thread. */
 @FunctionalInterface
 public interface RebalanceRequestHandler {
-    /** Rejects every request as unsupported. */
-    RebalanceRequestHandler NONE = (request, replies) -> ErrorCode.UNSUPPORTED_VERSION;
 
     /**
      * Handles a request.

@@ -211,11 +211,10 @@ public final class NodeAssembly {
                 settings.limits(),
                 settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
-                _ -> monitoring.monitor(),
                 ports.admission(),
                 ports.disk());
         InboundAgent ingress = new Ingress(ports.streams(), rings, sessions, newReplies(), groups, clock, context)
-                .createAgent(admin, settings.migrationLimits(), ports.peers());
+                .createAgent(monitoring.monitor(), admin, settings.migrationLimits(), ports.peers());
         var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);
         ingress.setHealthReportHandler(health::onReport);
         return new Agents(sessions, ingress, health, queryAgents, monitoring);

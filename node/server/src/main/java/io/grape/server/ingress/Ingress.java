@@ -49,15 +49,16 @@ public record Ingress(
     /**
      * Creates the agent with its periodic tasks: replicated clocks and limits, catalog propagation and shard migration.
      *
+     * @param monitors the health of peers and the load of shards
      * @param admin handles replica placement requests
      * @param limits shard migration limits
      * @param network sends messages to peers
      */
-    public InboundAgent createAgent(AdminRequests admin, MigrationLimits limits, PeerSender network) {
+    public InboundAgent createAgent(
+            ClusterMonitor monitors, AdminRequests admin, MigrationLimits limits, PeerSender network) {
         Proposer proposals = Proposer.into(rings);
         List<PeriodicTask> tasks = new ArrayList<>();
         long originNs = clock.nanoTime();
-        ClusterMonitor monitors = context.monitorFactory().apply(groups.router());
         ClusterState cluster = context.cluster();
         tasks.add(monitors.peers()::doWork);
         tasks.add(new RoundRobinTasks(new PerReplica<HostedGroup, PeriodicTask>(

@@ -81,10 +81,7 @@ final class RequestDispatcher {
      * @param rebalance handles rebalance requests
      * @param admin handles replica placement requests
      */
-    record AdminHandlers(MigrationRequester migrations, RebalanceRequestHandler rebalance, AdminRequests admin) {
-        static final AdminHandlers NONE =
-                new AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, AdminRequests.NONE);
-    }
+    record AdminHandlers(MigrationRequester migrations, RebalanceRequestHandler rebalance, AdminRequests admin) {}
 
     RequestDispatcher(
             SessionManager sessions,

@@ -3,11 +3,13 @@ package io.grape.server.ingress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.grape.cluster.AdminRequests;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
@@ -27,6 +29,7 @@ import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -49,6 +52,24 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class RequestDispatcherTest {
+    private static final RequestDispatcher.AdminHandlers NO_ADMIN = new RequestDispatcher.AdminHandlers(
+            (_, _, _) -> ErrorCode.UNSUPPORTED_VERSION, (_, _) -> ErrorCode.UNSUPPORTED_VERSION, new AdminRequests() {
+                @Override
+                public ErrorCode join(RequestView request) {
+                    return ErrorCode.UNSUPPORTED_VERSION;
+                }
+
+                @Override
+                public ErrorCode changePlacement(RequestView request) {
+                    return ErrorCode.UNSUPPORTED_VERSION;
+                }
+
+                @Override
+                public ErrorCode queryPlacement(RequestView request) {
+                    return ErrorCode.UNSUPPORTED_VERSION;
+                }
+            });
+
     private static final long SESSION = 7;
 
     private boolean isSameConnection = true;
@@ -75,8 +96,14 @@ class RequestDispatcherTest {
             replies,
             new InboundRouter(List.of(new InboundRing(8, 4096)), 0),
             groups,
-            new IngressContext(state.cluster(), NodeLimits.defaults(), 1 << 20, 600_000),
-            RequestDispatcher.AdminHandlers.NONE);
+            new IngressContext(
+                    state.cluster(),
+                    NodeLimits.defaults(),
+                    1 << 20,
+                    600_000,
+                    Runnable::run,
+                    DiskSpaceMonitor.UNLIMITED),
+            NO_ADMIN);
 
     /** A transport with one client that accepts every message. */
     private final class StubStreams implements NodeStreams, ClientEgress {
@@ -166,8 +193,7 @@ class RequestDispatcherTest {
                 .isThrownBy(() -> new QueryWorker(
                         pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));
         assertThatNoException()
-                .isThrownBy(() -> InlineHandlers.create(
-                        (_, _) -> ErrorCode.OK, RequestDispatcher.AdminHandlers.NONE, router, replies));
+                .isThrownBy(() -> InlineHandlers.create((_, _) -> ErrorCode.OK, NO_ADMIN, router, replies));
     }
 
     @Test

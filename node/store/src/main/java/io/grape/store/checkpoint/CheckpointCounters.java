@@ -134,7 +134,7 @@ public final class CheckpointCounters {
         hasCheckpoint = true;
     }
 
-    public void recordCapture(long stallNs) {
+    void recordCapture(long stallNs) {
         maxStallNs = Math.max(maxStallNs, stallNs);
     }
 

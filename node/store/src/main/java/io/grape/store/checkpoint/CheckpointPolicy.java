@@ -66,7 +66,7 @@ public record CheckpointPolicy(
     }
 
     /** Returns whether log growth alone requires a checkpoint, regardless of the entry types. */
-    public boolean exceedsLogLimit(long entriesSince, long bytesSince) {
+    boolean exceedsLogLimit(long entriesSince, long bytesSince) {
         return entriesSince >= entries || bytesSince >= journalBytes;
     }
 }

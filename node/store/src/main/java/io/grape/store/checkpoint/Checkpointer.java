@@ -102,7 +102,7 @@ public final class Checkpointer implements AutoCloseable {
         requested = true;
     }
 
-    public boolean isRequested() {
+    boolean isRequested() {
         return requested;
     }
 
