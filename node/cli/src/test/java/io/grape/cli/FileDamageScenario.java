@@ -242,6 +242,23 @@ class FileDamageScenario {
     }
 
     @Test
+    void vectorsThatAreLostTogetherWithTheManifestsAreReported() throws IOException {
+        Path data = copyOf("stopped");
+        IoUtil.delete(data.resolve("checkpoints").toFile(), false);
+        for (Path file : files(data, Kind.VECTORS.pattern)) {
+            Files.delete(file);
+        }
+
+        var result = ClusterRecovery.recover(data, DataDirectory.origin(data), recovered(), 0);
+
+        assertThat(result.losses().problems())
+                .filteredOn(problem -> problem.contains("no readable value"))
+                .satisfiesExactly(
+                        problem -> assertThat(problem).contains("'films'", "the default vector"),
+                        problem -> assertThat(problem).contains("'films'", "vector 'late'"));
+    }
+
+    @Test
     void storesWithoutJournalAndCheckpointsAreNotTakenForANewNode() throws IOException {
         Path data = copyOf("stopped");
         IoUtil.delete(data.resolve("checkpoints").toFile(), false);

@@ -4,10 +4,12 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.schema.VectorColumn;
 import io.grape.raft.journal.SalvagedLog;
 import io.grape.shards.ShardTable;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.checkpoint.CheckpointManifest;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.state.StateLimits;
@@ -182,9 +184,13 @@ final class GroupRecovery implements AutoCloseable {
         OwnedShards owned = new OwnedShards(groupId(), table);
         Map<Integer, Long> storedThrough = new HashMap<>();
         machine().load(lastIndex, metadata.saveForRecovery(owned.save()), id -> {
-            List<Column> columns =
-                    Objects.requireNonNull(metadata.catalog().byId(id)).columns();
+            CollectionDescriptor collection =
+                    Objects.requireNonNull(metadata.catalog().byId(id));
+            List<Column> columns = collection.columns();
             StoreImage image = latestImage(id, columns);
+            if (image != null) {
+                reportEmptyColumns(collection, image);
+            }
             storedThrough.put(id, image == null ? 0 : lastWriteIndex(id, image, owned));
             return createStore(id, columns, image);
         });
@@ -199,6 +205,20 @@ final class GroupRecovery implements AutoCloseable {
             int id = Integer.parseInt(store.getFileName().toString().replaceFirst("\\D.*", ""));
             if (id >= metadata.catalog().nextCollectionId()) {
                 report.problem("the points in " + store + " are lost, because no schema of their collection remains");
+            }
+        }
+    }
+
+    /** Without a manifest, a column whose files are lost looks like one that was added after the last row. */
+    private void reportEmptyColumns(CollectionDescriptor collection, StoreImage image) {
+        int rows = image.manifest().counts().rows();
+        for (VectorColumn vector : collection.schema().columns()) {
+            boolean isEmpty = image.manifest().columns().stream()
+                    .anyMatch(state -> state.column().id() == vector.id() && state.firstRow() == rows);
+            if (isEmpty && rows > 0) {
+                String name = vector.name().isEmpty() ? "the default vector" : "vector '" + vector.name() + "'";
+                report.problem("collection '" + collection.name() + "': " + image.directory()
+                        + " has no readable value of " + name + "; any that its points had are lost");
             }
         }
     }
