@@ -21,9 +21,7 @@ public interface ShardView {
     }
 
     /** Returns the cluster's health as this node knows it. Visits every group, so call it once per page. */
-    default Health health() {
-        return Health.GREEN;
-    }
+    Health health();
 
     /** Returns the status of a shard, given the cluster's {@link #health()}. */
     default ShardHealth health(int shard, Health cluster) {

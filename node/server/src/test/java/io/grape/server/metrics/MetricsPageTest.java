@@ -54,6 +54,11 @@ public class MetricsPageTest {
         new HealthMetrics(() -> Health.GREEN).register(registrar);
         new ShardMetrics(new ShardView() {
                     @Override
+                    public Health health() {
+                        return Health.GREEN;
+                    }
+
+                    @Override
                     public ShardTable table() {
                         return ShardTable.of(16, new ShardGroup(0, ShardGroup.NO_LEADER, List.of(0)));
                     }

@@ -35,6 +35,11 @@ class StatusPagesTest {
     /** Reports one migration and two shards under load. */
     private static final class StubShardView implements ShardView {
         @Override
+        public Health health() {
+            return Health.GREEN;
+        }
+
+        @Override
         public ShardTable table() {
             return ShardTable.of(16, new ShardGroup(1, 2, List.of(1, 2, 3)));
         }
