@@ -307,23 +307,22 @@ class ScatterGatherScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(
                 configWithoutResends().maxInFlight(2).requestTimeout(timeout).build())) {
             List<Thread> threads = new ArrayList<>();
-            AtomicInteger failures = new AtomicInteger();
-            long startNs = System.nanoTime();
+            List<ErrorCode> failures = new CopyOnWriteArrayList<>();
             for (int i = 0; i < 20; i++) {
                 threads.add(Thread.startVirtualThread(() -> {
                     try {
                         search(client, new float[] {1, 2}, 3, Consistency.LINEARIZABLE);
                     } catch (GrapeException expected) {
-                        failures.incrementAndGet();
+                        failures.add(expected.code());
                     }
                 }));
             }
             for (Thread thread : threads) {
                 thread.join();
             }
-            assertThat(failures).hasValue(threads.size());
-            // Expect one timeout for the slots and one for the response. Serialized waits would take 20.
-            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(timeout.multipliedBy(8));
+            assertThat(failures).hasSameSizeAs(threads);
+            // With a deadline that started only at the head of the queue, at least every second caller would get slots.
+            assertThat(failures).filteredOn(ErrorCode.BACK_PRESSURE::equals).hasSizeGreaterThan(threads.size() / 2);
         }
     }
 

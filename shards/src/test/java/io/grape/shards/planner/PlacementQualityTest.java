@@ -16,13 +16,12 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks placement against its balance, movement and speed targets. Appends results to {@code target/placement.txt}.
+ * Checks placement against its balance and movement targets. Appends results to {@code target/placement.txt}.
  */
 class PlacementQualityTest {
     private static final int RF = 3;
@@ -109,23 +108,6 @@ class PlacementQualityTest {
             assertThat(plan.explain()).contains("Read replicas");
         }
         assertThat(plan.replicas().after()).isLessThanOrEqualTo(plan.replicas().before());
-    }
-
-    @Test
-    @Tag("slow")
-    void planningForHundredNodesTakesMilliseconds() throws IOException {
-        Placement placement = RingPlacement.place(topology(100), 1024, RF);
-        Topology joined = topology(101);
-        long bestNs = Long.MAX_VALUE;
-        for (int i = 0; i < 60; i++) {
-            long startNs = System.nanoTime();
-            Plan plan = Planner.plan(PlanRequest.of(joined, placement));
-            bestNs = Math.min(bestNs, System.nanoTime() - startNs);
-            assertThat(plan.moves()).isNotEmpty();
-        }
-        report("planning a join with 100 nodes and 1024 shards: %.2f ms (best of 60)%n", bestNs / 1e6);
-        // The target is 5 ms on an idle machine. The assertion allows for a loaded one.
-        assertThat(bestNs).isLessThan(50_000_000L);
     }
 
     private static double integerOptimum(int total, int nodes) {

@@ -1,5 +1,7 @@
 package io.grape.store.snapshot;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * installed only after the apply thread has acknowledged the pause. The threads communicate through volatile fields.
  */
 public final class ApplyBarrier {
+    private static final int MAX_PAUSE_POLLS = 30_000;
+    private static final long POLL_INTERVAL_NS = 1_000_000;
+
     private volatile boolean pauseRequested;
     private volatile boolean paused;
     private volatile boolean started;
@@ -24,8 +29,11 @@ public final class ApplyBarrier {
         pauseRequested = true;
     }
 
-    /** Returns whether the apply thread has acknowledged the pause. */
-    boolean isPaused() {
+    /** Waits about 30 seconds at most, or until cancelled, and returns whether the apply thread has paused. */
+    boolean awaitPause(BooleanSupplier isCancelled) {
+        for (int i = 0; i < MAX_PAUSE_POLLS && !paused && !isCancelled.getAsBoolean(); i++) {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
         return paused;
     }
 

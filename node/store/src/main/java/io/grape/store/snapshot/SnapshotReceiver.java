@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +45,6 @@ public final class SnapshotReceiver {
 
     /** Backoff after a failure, such as a full disk. */
     private static final long RETRY_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final int MAX_PAUSE_POLLS = 30_000;
 
     /** Enough for 16 TiB of indexes. */
     private static final int MAX_INDEX_LIST_BYTES = 64 << 20;
@@ -248,10 +245,7 @@ public final class SnapshotReceiver {
             stepListener.reached(CheckpointStep.INCOMING_SYNCED);
             Map<Integer, CollectionStore> stores = recovery.openStores(snapshot.manifest());
             barrier.requestPause();
-            for (int i = 0; i < MAX_PAUSE_POLLS && !barrier.isPaused() && !checkpointer.isClosing(); i++) {
-                LockSupport.parkNanos(1_000_000);
-            }
-            if (!barrier.isPaused()) {
+            if (!barrier.awaitPause(checkpointer::isClosing)) {
                 barrier.resume();
                 stores.values().forEach(CollectionStore::close);
                 throw new IOException("the apply thread did not pause for snapshot installation");

@@ -8,9 +8,10 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Covers a second snapshot that becomes ready before the apply thread has resumed from the first. */
+/** Covers cancellation, and a second snapshot that becomes ready before the apply thread has resumed from the first. */
 class ApplyBarrierTest {
     private final List<String> closed = new ArrayList<>();
     private final ApplyBarrier barrier = new ApplyBarrier();
@@ -30,17 +31,25 @@ class ApplyBarrierTest {
     private void install(PreparedState state) {
         barrier.requestPause();
         assertThat(barrier.shouldPause()).isTrue();
-        assertThat(barrier.isPaused()).isTrue();
+        assertThat(barrier.awaitPause(() -> true)).isTrue();
         barrier.resume(state);
+    }
+
+    @Test
+    void cancellationEndsTheWaitForAPause() {
+        AtomicInteger polls = new AtomicInteger();
+        barrier.requestPause();
+        assertThat(barrier.awaitPause(() -> polls.incrementAndGet() >= 3)).isFalse();
+        assertThat(polls).hasValue(3);
     }
 
     @Test
     void eachPauseRequestNeedsNewAcknowledgement() {
         install(snapshot(10));
         barrier.requestPause();
-        assertThat(barrier.isPaused()).isFalse();
+        assertThat(barrier.awaitPause(() -> true)).isFalse();
         assertThat(barrier.shouldPause()).isTrue();
-        assertThat(barrier.isPaused()).isTrue();
+        assertThat(barrier.awaitPause(() -> true)).isTrue();
     }
 
     @Test
