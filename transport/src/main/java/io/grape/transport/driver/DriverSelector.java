@@ -42,9 +42,6 @@ import org.slf4j.LoggerFactory;
  * register sockets or wake it. Close the selector only after that thread has stopped and the driver is closed.
  */
 final class DriverSelector implements AutoCloseable {
-    /** Interval for polling send sockets while the driver is busy. Control messages are infrequent and not urgent. */
-    private static final long CONTROL_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
-
     /**
      * Number of datagrams on a socket before a {@link DatagramReader} or {@link DatagramBatch} is created, so that
      * startup and short-lived clients avoid the cost of native linking.
@@ -58,7 +55,6 @@ final class DriverSelector implements AutoCloseable {
     private final Consumer<SelectionKey> onReady = this::onReady;
     private final List<DatagramBatch> batches = new ArrayList<>();
     private long receivedBytes;
-    private long selectCount;
     private boolean isSendingResponse;
 
     private DriverSelector(Selector selector, WakeupPipe wakeupPipe) {
@@ -94,9 +90,9 @@ final class DriverSelector implements AutoCloseable {
                         new BatchingResponseEndpoint(ports, channel, status, driverContext));
     }
 
-    private void register(DatagramChannel channel, Object endpoint) {
+    private void register(DatagramChannel channel) {
         try {
-            channel.register(selector, SelectionKey.OP_READ, endpoint);
+            channel.register(selector, SelectionKey.OP_READ);
         } catch (ClosedChannelException e) {
             throw fault("socket closed during registration", e);
         }
@@ -112,7 +108,6 @@ final class DriverSelector implements AutoCloseable {
     void await(long timeoutNs) {
         try {
             selector.select(onReady, Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeoutNs)));
-            selectCount++;
         } catch (IOException e) {
             throw fault("select failed", e);
         }
@@ -120,9 +115,7 @@ final class DriverSelector implements AutoCloseable {
 
     @HotPath
     private void onReady(SelectionKey key) {
-        if (key.attachment() instanceof SendEndpoint sendEndpoint) {
-            sendEndpoint.isReady = true;
-        } else if (key.channel() instanceof Pipe.SourceChannel source) {
+        if (key.channel() instanceof Pipe.SourceChannel source) {
             try {
                 wakeupPipe.drain(source);
             } catch (IOException e) {
@@ -228,7 +221,7 @@ final class DriverSelector implements AutoCloseable {
         @Override
         public void openChannel() {
             super.openChannel();
-            register(receiveDatagramChannel(), this);
+            register(receiveDatagramChannel());
         }
 
         @Override
@@ -368,13 +361,9 @@ final class DriverSelector implements AutoCloseable {
         }
     }
 
-    /** Send channel endpoint that batches datagrams and limits polling for status messages and NAKs. */
+    /** Send channel endpoint that batches datagrams. */
     private final class SendEndpoint extends PortUnreachableTracker.Endpoint {
-        private final NanoClock clock;
         private final LazyBatch batch;
-        private boolean isReady;
-        private long lastPollNs;
-        private long lastSelectCount;
 
         SendEndpoint(
                 PortUnreachableTracker portTracker,
@@ -382,7 +371,6 @@ final class DriverSelector implements AutoCloseable {
                 AtomicCounter statusIndicator,
                 MediaDriver.Context context) {
             super(portTracker, channel, statusIndicator, context);
-            this.clock = context.senderCachedNanoClock();
             String mtu = channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME);
             int mtuLength = mtu == null ? context.mtuLength() : (int) SystemUtil.parseSize("mtu", mtu);
             this.batch = new LazyBatch(super::send, () -> sendDatagramChannel, () -> null, mtuLength);
@@ -403,26 +391,15 @@ final class DriverSelector implements AutoCloseable {
         @Override
         @HotPath
         public @Nullable InetSocketAddress read(ByteBuffer buffer) {
-            long nowNs = clock.nanoTime();
-            if (lastSelectCount != selectCount) {
-                // A select counts as a poll, because it reports whether the socket is readable.
-                lastSelectCount = selectCount;
-                lastPollNs = nowNs;
-            }
-            if (!isReady && nowNs - lastPollNs < CONTROL_POLL_INTERVAL_NS) {
-                return null;
-            }
-            lastPollNs = nowNs;
             InetSocketAddress sourceAddress = super.read(buffer);
-            isReady = sourceAddress != null;
-            receivedBytes += isReady ? buffer.position() : 0;
+            receivedBytes += sourceAddress != null ? buffer.position() : 0;
             return sourceAddress;
         }
 
         @Override
         public void openChannel() {
             super.openChannel();
-            register(receiveDatagramChannel(), this);
+            register(receiveDatagramChannel());
         }
     }
 }

@@ -3,7 +3,8 @@
  * strategies.
  *
  * <p>Start reading at {@link io.grape.transport.driver.DriverHandle}, which may be opened and closed from any thread.
- * This package is independent of Grape's streams and peers.
+ * This package is independent of Grape's streams and peers. docs/design/transport.md gives the reason for each
+ * extension of the driver.
  */
 @NullMarked
 package io.grape.transport.driver;
