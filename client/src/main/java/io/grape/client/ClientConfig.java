@@ -315,7 +315,7 @@ public record ClientConfig(
 
         /**
          * Exempts this client's writes from indexing back-pressure. The points are searchable at once, but searches
-         * are slower until {@link CollectionInfo#unindexedVectors} has fallen again. Off by default.
+         * are slower until {@link io.grape.client.collection.CollectionInfo#unindexedVectors} has fallen again. Off by default.
          */
         public Builder bulkLoad(boolean value) {
             bulkLoad = value;
