@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeClient;
+import io.grape.client.PlainMessages;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.cluster.monitor.BalanceSettings;
@@ -61,9 +62,9 @@ class StagedMigrationSystemTest {
                                             .appliedIndex()
                                     > 64);
                 }
-                // The deletions of absent points make the source spill the first one.
+                // A plain delete marks even absent points as changed, so the source spills its changes to disk.
                 client.on(points).delete(ids[0]);
-                client.on(points).delete(firstShardIds(table, points, 1 << 20, 5_000));
+                PlainMessages.delete(client, points, firstShardIds(table, points, 1 << 20, 5_000), null);
                 nodes.start(3);
                 Wait.until(
                         "a snapshot",
