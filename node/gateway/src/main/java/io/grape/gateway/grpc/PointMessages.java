@@ -80,9 +80,7 @@ final class PointMessages {
                 .setId(id(hit.id()))
                 .setScore(hit.score())
                 .setVersion(hit.version());
-        if (!hit.payload().isEmpty()) {
-            point.putAllPayload(Values.members(hit.payload()));
-        }
+        Values.forEachMember(hit.payload(), point::putPayload);
         if (!hit.vectors().isEmpty()) {
             point.setVectors(vectors(hit.vectors()));
         }
@@ -93,8 +91,8 @@ final class PointMessages {
     }
 
     private static Points.RetrievedPoint retrievedPoint(Hit hit) {
-        Points.RetrievedPoint.Builder point =
-                Points.RetrievedPoint.newBuilder().setId(id(hit.id())).putAllPayload(Values.members(hit.payload()));
+        Points.RetrievedPoint.Builder point = Points.RetrievedPoint.newBuilder().setId(id(hit.id()));
+        Values.forEachMember(hit.payload(), point::putPayload);
         if (!hit.vectors().isEmpty()) {
             point.setVectors(vectors(hit.vectors()));
         }
