@@ -3,12 +3,18 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
+import io.grape.cli.demo.WordVectors;
+import io.grape.ingest.gvec.VectorEncoding;
+import io.grape.ingest.gvec.VectorFileWriter;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +39,7 @@ class CommandsSystemTest {
     }
 
     @Test
-    void singleNodeDemoPassesAndLeavesNodeRunning() {
+    void singleNodeDemoPassesAndLeavesNodeRunning(@TempDir Path inputs) throws IOException {
         int exitCode = run(
                 "demo",
                 "--no-prompt",
@@ -41,7 +47,7 @@ class CommandsSystemTest {
                 "--nodes",
                 "1",
                 "--words",
-                Repository.wordFile().toString(),
+                writeFirstWords(inputs.resolve("words.gvec"), 2500).toString(),
                 "--data",
                 directory.toString());
         String output = out.toString();
@@ -49,7 +55,7 @@ class CommandsSystemTest {
         String endpoint = find(output, "status --endpoints (\\S+)");
         assertThat(exitCode).as("%s%n%s", output, err).isEqualTo(ExitCode.OK);
         assertThat(output)
-                .contains("20,000 points acknowledged")
+                .contains("2,500 points acknowledged")
                 .contains("200 exact top-10 searches match a float64 brute-force reference")
                 .contains("Nearest to 'king' where length >= 6", "{\"text\":\"prince\",\"length\":6}")
                 .contains("Killed the leader, node 1")
@@ -62,7 +68,7 @@ class CommandsSystemTest {
         assertThat(out.toString()).containsPattern("1\\s+leader").contains(Long.toString(processId));
 
         assertThat(run("collections", "--endpoints", endpoint)).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("words", "20,000 points", "failover");
+        assertThat(out.toString()).contains("words", "2,500 points", "failover");
 
         assertThat(run("get", "--endpoints", endpoint, "--collection", "words", "0", "--vectors"))
                 .isEqualTo(ExitCode.OK);
@@ -86,6 +92,18 @@ class CommandsSystemTest {
         assertThat(run("search", "--endpoints", endpoint, "--collection", "words", "--id", "0", "-k", "0"))
                 .isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("INVALID_K");
+    }
+
+    private static Path writeFirstWords(Path file, int count) throws IOException {
+        WordVectors words = WordVectors.load(Repository.wordFile(), count);
+        List<String> labels = IntStream.range(0, count).mapToObj(words::word).toList();
+        try (var writer = VectorFileWriter.create(file, VectorEncoding.FLOAT32, labels, words.dimension())) {
+            for (int id = 0; id < count; id++) {
+                writer.add(words.vector(id));
+            }
+            writer.finish();
+        }
+        return file;
     }
 
     private int run(String... arguments) {

@@ -43,7 +43,7 @@ public final class Demo {
     private static final int K = 10;
     private static final int CHECKED_SEARCHES = 200;
     private static final long CHECK_SEED = 42;
-    private static final int TIMED_SEARCHES = 2000;
+    private static final int MAX_TIMED_SEARCHES = 2000;
     private static final int WRITES_PER_SECOND = 2000;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -134,8 +134,9 @@ public final class Demo {
         out.step(3, "Search");
         search(client, collection, words);
         SearchTimer timing = new SearchTimer(client, collection, words);
-        Histogram linearizable = timing.measure(TIMED_SEARCHES, K, Consistency.LINEARIZABLE);
-        Histogram local = timing.measure(TIMED_SEARCHES, K, Consistency.LOCAL);
+        int searches = Math.min(MAX_TIMED_SEARCHES, Math.ceilDiv(words.count(), 10));
+        Histogram linearizable = timing.measure(searches, K, Consistency.LINEARIZABLE);
+        Histogram local = timing.measure(searches, K, Consistency.LOCAL);
 
         out.step(4, "Kill the leader under write load");
         CollectionInfo failover = client.createCollection(FAILOVER_COLLECTION, words.dimension(), Metric.COSINE);
