@@ -4,6 +4,8 @@ import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.client.collection.Consistency;
+import io.grape.client.collection.Position;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
@@ -121,6 +123,17 @@ class MessageChoiceScenario extends ClientFixture {
         try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
             assertThat(client.on(WORDS).retrieve(RetrieveRequest.of(id))).containsExactly(hit(id, 1, id * 10));
             assertThat(cluster.requests).extracting(GroupFrames::groupOf).containsExactly(2);
+        }
+    }
+
+    /** The point's shard may have moved to group 2, unknown to the client and to a lagging replica of group 1. */
+    @Test
+    void retrieveAtAPositionAsksTheGroupOfThatPosition() {
+        long id = GroupFrames.idsOf(WORDS.id(), 1, 1)[0];
+        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+            CollectionClient words = client.on(WORDS).withConsistency(Consistency.atLeast(new Position(2, 9)));
+            assertSends(Operation.QUERY, () -> words.retrieve(RetrieveRequest.of(id)));
+            assertThat(cluster.requests).extracting(GroupFrames::groupOf).contains(2);
         }
     }
 

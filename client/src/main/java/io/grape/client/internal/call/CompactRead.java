@@ -2,11 +2,13 @@ package io.grape.client.internal.call;
 
 import io.grape.client.callback.PointCursor;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -55,7 +57,8 @@ record CompactRead(ClientRequest request, FutureReply.Decoder<Map<Position, List
     }
 
     /** Encodes a stage, or returns null if only a {@code Query} can express it. */
-    static @Nullable CompactRead of(Stage.Points stage, CollectionInfo collection, RequestRouter router) {
+    static @Nullable CompactRead of(
+            Stage.Points stage, CollectionInfo collection, RequestRouter router, ReadOptions options) {
         QueryRequest query = stage.request();
         boolean withPayload = query.withPayload().mode() == PayloadSelector.Mode.ALL;
         boolean hasProjection = !withPayload && query.withPayload().mode() != PayloadSelector.Mode.NONE;
@@ -79,7 +82,12 @@ record CompactRead(ClientRequest request, FutureReply.Decoder<Map<Position, List
             }
         } else if (query.query() instanceof Query.IdOrder && stage.prefetched().size() == 1 && stage.from() == null) {
             Set<PointId> ids = stage.prefetched().getFirst().keySet();
-            if (ids.size() <= router.maxPoints() && (!withVectors || isOnlyVector(query.withVectors(), collection))) {
+            // With a stale shard table, asking only the owners would skip the group that the position belongs to.
+            boolean needsAllGroups = options.consistency().kind() == Consistency.Kind.AT_LEAST_POSITION
+                    && options.node() == RequestSlot.ANY_NODE;
+            if (!needsAllGroups
+                    && ids.size() <= router.maxPoints()
+                    && (!withVectors || isOnlyVector(query.withVectors(), collection))) {
                 return new CompactRead(
                         router.request().namedGet(collection, ids, withPayload, withVectors),
                         (frame, offset, positions) -> points(new PointCursor().wrap(frame, offset)));

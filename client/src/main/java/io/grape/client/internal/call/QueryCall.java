@@ -106,7 +106,8 @@ public final class QueryCall implements StageTransport {
     /** Sends a stage as a compact message without waiting, or returns null if it needs a {@code Query}. */
     @Nullable
     CompletableFuture<Map<Position, List<StageResult>>> trySendCompact(Stage stage) {
-        CompactRead read = stage instanceof Stage.Points points ? CompactRead.of(points, collection, router) : null;
+        CompactRead read =
+                stage instanceof Stage.Points points ? CompactRead.of(points, collection, router, options) : null;
         return read == null ? null : call(read.request(), read.decoder());
     }
 
