@@ -174,11 +174,17 @@ class MovedShardsScenario extends ClientFixture {
     @Test
     void partOfSplitBatchCanBeResplit() {
         long group2Id = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
-        cluster.script = this::serveAfterMigration;
+        cluster.script = (node, request) -> {
+            if (GroupFrames.groupOf(request) == 2 && ids(request).contains(MIGRATING_ID)) {
+                node.reply(request, GroupFrames.write(request, 2, 109, 1, false));
+            } else {
+                serveAfterMigration(node, request);
+            }
+        };
         try (GrapeClient client = connect(BEFORE)) {
             WriteResult result = client.bulk().upsert(WORDS, batch(STATIONARY_ID, MIGRATING_ID, group2Id));
             assertThat(result.changed()).isEqualTo(3);
-            assertThat(result.positions()).containsExactlyInAnyOrder(new Position(1, 101), new Position(2, 102));
+            assertThat(result.positions()).containsExactlyInAnyOrder(new Position(1, 101), new Position(2, 109));
         }
     }
 

@@ -42,11 +42,7 @@ public final class FutureReply<T> extends CompletableFuture<T> implements ReplyH
 
     @Override
     public void onPart(int groupId, long index) {
-        // A part that was split again after a migration reports its last group twice.
-        Position position = new Position(groupId, index);
-        if (!positions.contains(position)) {
-            positions.add(position);
-        }
+        positions.add(new Position(groupId, index));
     }
 
     @Override
