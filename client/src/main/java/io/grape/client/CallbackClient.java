@@ -61,14 +61,13 @@ public final class CallbackClient {
     }
 
     /**
-     * Inserts or replaces points. The write is atomic within each Raft group, but not across groups.
+     * Inserts or replaces points. The batch is divided by Raft group and by size, and each part is atomic.
      *
      * @param collection the target collection
      * @param batch the points to write; may be reused as soon as this method returns
      * @param callback receives the outcome
      * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
-     * @throws io.grape.codecs.GrapeException with {@code EMPTY_BATCH}, {@code DIMENSION_MISMATCH} or
-     *     {@code BATCH_TOO_LARGE} if the batch is invalid
+     * @throws io.grape.codecs.GrapeException with {@code EMPTY_BATCH} or {@code DIMENSION_MISMATCH} if the batch is invalid
      */
     @HotPath
     public boolean upsert(CollectionInfo collection, PointBatch batch, WriteCallback callback) {

@@ -301,7 +301,7 @@ public final class CollectionClient {
     /**
      * Renames the collection, keeping its id and points. A view opened by the old name no longer finds it.
      *
-     * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
+     * @param name 1 to 255 characters, without {@code < > : " / \ | ? *}
      * @return the updated description
      * @throws GrapeException with {@code COLLECTION_EXISTS} if the name is in use, {@code VALIDATION_FAILED} if it
      *     is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been dropped

@@ -7,8 +7,8 @@
  * hashed to <em>shards</em>, and the <em>shard table</em> assigns each shard to a Raft group, called a <em>data
  * group</em>. The <em>metadata group</em> (group 0) stores the collection catalog and the shard table.
  *
- * <p>The client routes each request to the groups involved and merges their responses. Writes are atomic within a
- * group, and retries are deduplicated. Each read chooses its {@link io.grape.client.collection.Consistency}.
+ * <p>The client routes each request to the groups involved and merges their responses. Each part of a write is
+ * atomic, and retries are deduplicated. Each read chooses its {@link io.grape.client.collection.Consistency}.
  *
  * <h2>Entry points</h2>
  *
