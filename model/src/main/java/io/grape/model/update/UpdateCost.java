@@ -63,7 +63,7 @@ public final class UpdateCost {
             throw new GrapeException(
                     ErrorCode.WRITE_TOO_EXPENSIVE,
                     "the update needs " + scans
-                            + " scans of each payload for its text, datetime, geo, prefix, except and nested conditions and its"
+                            + " scans of each payload for its text, geo, prefix, except and nested conditions and its"
                             + " paths with [], but the maximum is " + MAX_SCANS
                             + "; divide it into several updates, or find the points with a scroll and list their ids");
         }
@@ -121,7 +121,7 @@ public final class UpdateCost {
         conditions++;
         heapBytes += compiledBytes(filter);
         boolean isRepeated = isNested || (filter instanceof Filter.OnField field && visitsEveryElement(field.path()));
-        long scans = Math.max(isRepeated ? 1 : 0, ownScans(filter));
+        long scans = Math.max(isRepeated ? 1 : 0, ownScans(filter, isRepeated));
         // Replicas merge alternative equalities of one type and path into one set lookup.
         Set<String> lookups = new HashSet<>();
         for (Filter child : children(filter)) {
@@ -136,7 +136,7 @@ public final class UpdateCost {
     }
 
     /** Has no default case, so that a new condition must be given a cost. */
-    private static long ownScans(Filter filter) {
+    private static long ownScans(Filter filter, boolean isRepeated) {
         return switch (filter) {
             case Filter.And and -> 0;
             case Filter.Or or -> 0;
@@ -157,7 +157,7 @@ public final class UpdateCost {
             case Filter.GeoBox geoBox -> 1;
             case Filter.GeoRadius geoRadius -> 1;
             case Filter.GeoPolygon polygon -> Math.ceilDiv(GeoCost.testsPerLocation(polygon), GEO_TESTS_PER_SCAN);
-            case Filter.DatetimeRange datetimeRange -> DATETIME_SCANS;
+            case Filter.DatetimeRange datetimeRange -> isRepeated ? DATETIME_SCANS : 0;
             // A phrase of prefixes may compare each stored token with each of its words.
             case Filter.MatchText text ->
                 TEXT_SCANS + (text.mode() == Filter.TextMode.PHRASE ? countWords(text.text()) : 0);

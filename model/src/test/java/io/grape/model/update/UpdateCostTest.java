@@ -22,7 +22,7 @@ class UpdateCostTest {
             a[].b = 1 or a[].b = 2 or a[].c = 1             | 2
             a[].b = 1 and a[].b = 2                         | 2
             nested(a, b = 1 and c > 2)                      | 4
-            a > '2024-05-17'                                | 4
+            a[].b > '2024-05-17' or a > '2024-05-17'        | 4
             a within polygon((0, 0), (0, 5), (5, 0))        | 1
             """)
     void scansOfAllOperationsOnAPointAddUp(String expression, int scans) {

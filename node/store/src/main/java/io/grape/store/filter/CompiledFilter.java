@@ -16,6 +16,7 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.store.text.TextAnalyzer;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -242,12 +243,7 @@ public final class CompiledFilter {
             case Filter.MatchPrefix prefix -> anyString(stored -> stored.startsWith(prefix.prefix()));
             case Filter.MatchText text -> text(text, scope);
             case Filter.Range range -> range(range.bounds());
-            case Filter.DatetimeRange range ->
-                anyElement(value -> {
-                    Long micros = FieldValues.toMicros(value);
-                    return micros != null
-                            && within(range.bounds(), bound -> Long.compare(micros, Datetimes.toMicros(bound)));
-                });
+            case Filter.DatetimeRange range -> datetimeRange(range.bounds(), scope);
             case Filter.ValuesCount count -> {
                 LongPredicate accepts = actual -> within(count.bounds(), bound -> Long.compare(actual, bound));
                 yield values -> values.isEmpty()
@@ -308,6 +304,25 @@ public final class CompiledFilter {
         return values -> {
             SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values);
             return sorted == null ? scan(values, 1, test) : sorted.hasNumber(lower, upper);
+        };
+    }
+
+    private Predicate<List<JsonNode>> datetimeRange(Bounds<Instant> bounds, PathScope scope) {
+        long minMicros = Math.max(
+                bounds.gt() == null ? Long.MIN_VALUE : Datetimes.toMicros(bounds.gt()) + 1,
+                bounds.gte() == null ? Long.MIN_VALUE : Datetimes.toMicros(bounds.gte()));
+        long maxMicros = Math.min(
+                bounds.lt() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lt()) - 1,
+                bounds.lte() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lte()));
+        Predicate<JsonNode> test = value -> {
+            Long micros = FieldValues.toMicros(value);
+            return micros != null && micros >= minMicros && micros <= maxMicros;
+        };
+        return values -> {
+            // Keeping the datetimes of every nested object would take several times the payload's heap.
+            SortedArrays.Sorted sorted =
+                    scope.isRoot() ? Objects.requireNonNull(sortedArrays).findDatetimes(values) : null;
+            return sorted == null ? scan(values, 1, test) : sorted.hasDatetime(minMicros, maxMicros);
         };
     }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -12,13 +13,15 @@ import tools.jackson.databind.node.ArrayNode;
 
 /**
  * Sorted copies of the long arrays of one payload, made once several conditions have scanned an array. Equality and range
- * conditions then cost a binary search each, so their number does not multiply the size of the payload. Not thread-safe.
+ * conditions then cost a binary search each, so their number does not multiply the size of the payload. Datetimes are kept
+ * even for a single string, because parsing them is slow. Not thread-safe.
  */
 public final class SortedArrays {
     private static final int MIN_LENGTH = 32;
     private static final int SCANS_BEFORE_SORTING = 8;
 
     private @Nullable IdentityHashMap<JsonNode, Sorted> arrays;
+    private int datetimeScans;
 
     /** Creates an empty instance. */
     public SortedArrays() {}
@@ -34,11 +37,21 @@ public final class SortedArrays {
         if (values.size() != 1 || !(values.getFirst() instanceof ArrayNode array) || array.size() < MIN_LENGTH) {
             return null;
         }
+        Sorted sorted = sorted(array);
+        return ++sorted.uses > SCANS_BEFORE_SORTING ? sorted : null;
+    }
+
+    /** Like {@link #find}, for {@link Sorted#hasDatetime} only. */
+    @Nullable
+    Sorted findDatetimes(List<JsonNode> values) {
+        return values.size() == 1 && ++datetimeScans > SCANS_BEFORE_SORTING ? sorted(values.getFirst()) : null;
+    }
+
+    private Sorted sorted(JsonNode value) {
         if (arrays == null) {
             arrays = new IdentityHashMap<>();
         }
-        Sorted sorted = arrays.computeIfAbsent(array, Sorted::new);
-        return ++sorted.uses > SCANS_BEFORE_SORTING ? sorted : null;
+        return arrays.computeIfAbsent(value, Sorted::new);
     }
 
     /** The elements of one array, sorted on demand. */
@@ -46,6 +59,7 @@ public final class SortedArrays {
         private final JsonNode array;
         private final Map<Class<?>, Object[]> keysByType = new HashMap<>();
         private double @Nullable [] numbers;
+        private long @Nullable [] micros;
         private int uses;
 
         private Sorted(JsonNode array) {
@@ -85,6 +99,21 @@ public final class SortedArrays {
                 }
             }
             return low < numbers.length && upperBound.test(numbers[low]);
+        }
+
+        /** Returns whether some datetime is within inclusive bounds. */
+        boolean hasDatetime(long minMicros, long maxMicros) {
+            if (micros == null) {
+                micros = FieldValues.flatten(List.of(array)).stream()
+                        .map(FieldValues::toMicros)
+                        .filter(Objects::nonNull)
+                        .mapToLong(Long::longValue)
+                        .sorted()
+                        .toArray();
+            }
+            int found = Arrays.binarySearch(micros, minMicros);
+            int first = found >= 0 ? found : -found - 1;
+            return first < micros.length && micros[first] <= maxMicros;
         }
     }
 }

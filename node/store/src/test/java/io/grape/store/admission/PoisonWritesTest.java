@@ -14,8 +14,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FeatureVersion;
+import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
+import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateBatches;
@@ -80,6 +82,23 @@ class PoisonWritesTest {
     }
 
     @Test
+    void datetimeRangesAreNotCappedAndParseEachValueOnce() {
+        leader.store(1, array(20_000, i -> "\"" + Instant.ofEpochSecond(-1 - i) + "\""));
+        leader.store(2, "{\"a\":\"" + Instant.ofEpochSecond(500) + "\"}");
+        leader.store(3, "{\"a\":[\"" + Instant.ofEpochSecond(900) + "\",0,\"x\",\"1960-01-01\"]}");
+        byte[] deletes = encode(IntStream.range(0, 1_000)
+                .mapToObj(i -> Update.delete(where(new Filter.DatetimeRange(
+                        PayloadPath.parse("a"),
+                        new Bounds<>(null, Instant.ofEpochSecond(i), Instant.ofEpochSecond(i + 1), null)))))
+                .toList());
+        long before = THREAD.getCurrentThreadAllocatedBytes();
+
+        assertThat(leader.submit(deletes)).isEqualTo("2");
+        // Parsing allocates, so a scan for each range would take gigabytes.
+        assertThat(THREAD.getCurrentThreadAllocatedBytes() - before).isLessThan(500L << 20);
+    }
+
+    @Test
     void expensiveConditionsAreCappedBeforeTheLog() {
         Filter text = field("a").text("x");
         assertThat(leader.submit(deleteAny(32, _ -> text))).isEqualTo("0");
@@ -89,7 +108,7 @@ class PoisonWritesTest {
                         deleteAny(257, i -> field("a[].b").gt(i)),
                         deleteAny(257, _ -> Filter.not(field("a").startsWith("x"))),
                         deleteAny(129, i -> field("a").nested(field("b").eq(i))),
-                        deleteAny(65, _ -> field("a").gt(Instant.EPOCH)),
+                        deleteAny(65, _ -> field("a[]").gt(Instant.EPOCH)),
                         deleteAny(1, _ -> field("a").phrase("a-".repeat(300))),
                         deleteAny(1, _ -> zigzag(2_000)),
                         Update.deletePayload(ids(1), nCopies(257, "a[].b").toArray(String[]::new)),

@@ -103,7 +103,8 @@ class UpdateLimitsFuzzScenario {
             filter("except", ZEROS, 256, _ -> field("a").except(List.of(0))),
             filter("each", ZEROS, 256, i -> field("a[]").eq(i + 1)),
             filter("nested", OBJECTS, 128, i -> field("a").nested(field("b").eq(i))),
-            filter("datetimes", DATES, 64, _ -> field("a").gt(Instant.EPOCH)),
+            filter("datetimes", DATES, 9_999, _ -> field("a").gt(Instant.EPOCH)),
+            filter("each datetime", DATES, 64, _ -> field("a[]").gt(Instant.EPOCH)),
             filter("polygon", PLACES, 1, _ -> zigzag(1_000)),
             filter("circles", PLACES, 256, _ -> new Filter.GeoRadius(PayloadPath.parse("a"), new GeoPoint(50, 50), 1)),
             new Case(

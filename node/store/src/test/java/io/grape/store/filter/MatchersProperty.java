@@ -9,9 +9,12 @@ import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.store.text.TextAnalyzer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiPredicate;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -71,11 +74,21 @@ class MatchersProperty {
         ObjectNode payload = Payloads.empty();
         ArrayNode array = payload.putArray("a").add(true).addNull().add(-0.0);
         random.ints(20, -50, 50).forEach(n -> array.add(n).add(n / 2.0).add("s" + n));
+        LongFunction<Instant> micros = n -> Instant.EPOCH.plus(n, ChronoUnit.MICROS);
+        random.ints(20, -50, 50).forEach(n -> array.add(micros.apply(n).toString()));
         SortedArrays shared = new SortedArrays();
         for (int n = -60; n < 60; n++) {
             Field a = Filter.field("a");
-            for (Filter filter :
-                    List.of(a.eq(n), a.in("s" + n, "t"), a.eq(n > 0), a.gt(n), a.lt(n), a.between(n, n + 1))) {
+            for (Filter filter : List.of(
+                    a.eq(n),
+                    a.in("s" + n, "t"),
+                    a.eq(n > 0),
+                    a.gt(n),
+                    a.lt(n),
+                    a.between(n, n + 1),
+                    a.gt(micros.apply(n)),
+                    a.lt(micros.apply(n)),
+                    a.between(micros.apply(n), micros.apply(n + 1)))) {
                 CompiledFilter compiled = CompiledFilter.compile(filter, CollectionSchema.empty());
                 Predicate<SortedArrays> test =
                         arrays -> compiled.test(0, 1, () -> payload, _ -> false, arrays, _ -> {});
