@@ -68,6 +68,7 @@ class ManyKeysSystemTest {
             .toList();
 
     private static final ApiKey.Generated CHANGING = ApiKey.generate("changing", Role.ADMIN, new SecureRandom());
+    private static final ApiKey.Generated ANONYMOUS = ApiKey.generate("anonymous", Role.ADMIN, new SecureRandom());
     private static final List<ServedNode> NODES = new ArrayList<>();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -151,6 +152,11 @@ class ManyKeysSystemTest {
     }
 
     @Test
+    void keyMayHaveTheNameOfTheUnauthenticatedCaller() {
+        assertThat(status(ANONYMOUS.token(), "POST", "/c0/points/count")).isEqualTo(200);
+    }
+
+    @Test
     void auditRecordsNameTheKeyOfEachRequest() {
         status(key(998), "PUT", "/c0-new");
         status(key(999), "PUT", "/c0-new");
@@ -211,6 +217,7 @@ class ManyKeysSystemTest {
 
     private static Path writeKeys(int nodeId, ApiKey... further) throws IOException {
         List<ApiKey> keys = new ArrayList<>(List.of(further));
+        keys.add(ANONYMOUS.key());
         KEYS.forEach(generated -> keys.add(generated.key()));
         Path file = directory.resolve("keys" + nodeId);
         KeyFile.write(file, keys);

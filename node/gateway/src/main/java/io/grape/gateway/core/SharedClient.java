@@ -38,8 +38,9 @@ final class SharedClient implements AutoCloseable {
     }
 
     /** Returns the view of an authenticated key. */
+    @SuppressWarnings("ReferenceEquality") // An admin key named "anonymous" has an equal principal.
     Operations view(Principal principal, String key) {
-        Caller caller = new Caller(principal, principal.equals(Principal.ANONYMOUS) ? "" : key);
+        Caller caller = new Caller(principal, principal == Principal.ANONYMOUS ? "" : key);
         Operations view = views.get(caller);
         return view == null || view.client().isClosed() ? addView(caller) : view;
     }
