@@ -230,19 +230,19 @@ final class RequestDispatcher {
                 ? AdminAction.of(request, groups.metadata().state().catalog())
                 : null;
         if (action == null) {
-            submit(sessionId, correlationId, nowNs);
+            submit(sessionId, correlationId);
         } else {
-            submitAudited(sessionId, action, nowNs);
+            submitAudited(sessionId, action);
         }
     }
 
-    private void submitAudited(long sessionId, AdminAction action, long nowNs) {
-        sessions.audit(sessionId).submit(action, () -> submit(sessionId, action.correlationId(), nowNs));
+    private void submitAudited(long sessionId, AdminAction action) {
+        sessions.audit(sessionId).submit(action, () -> submit(sessionId, action.correlationId()));
     }
 
     /** Passes the request on, or rejects it and returns false. */
     @HotPath
-    private boolean submit(long sessionId, long correlationId, long nowNs) {
+    private boolean submit(long sessionId, long correlationId) {
         int templateId = request.operation().templateId();
         if (!sessions.allows(sessionId, templateId)) {
             replies.rejected(sessionId, correlationId, ErrorCode.FORBIDDEN, -1, ErrorMessages.forbidden(templateId));
@@ -250,7 +250,9 @@ final class RequestDispatcher {
         }
         int length = request.length();
         if (FrameValidator.hasUnknownFields(request.buffer(), request.offset(), length)) {
-            onInvalidFrame(request.buffer(), request.offset(), length, length, ErrorCode.UNSUPPORTED_VERSION, nowNs);
+            header.wrap(request.buffer(), request.offset());
+            String text = ErrorMessages.invalidFrame(ErrorCode.UNSUPPORTED_VERSION, header, length, length);
+            replies.rejected(sessionId, correlationId, ErrorCode.UNSUPPORTED_VERSION, -1, text);
             return false;
         }
         int groupId = groupResolver.groupOf(request);

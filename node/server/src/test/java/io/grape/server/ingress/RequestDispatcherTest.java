@@ -10,6 +10,7 @@ import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
@@ -19,6 +20,8 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SessionCloseEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
+import io.grape.codecs.sbe.SessionCredentialsEncoder;
+import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRing;
@@ -73,6 +76,7 @@ class RequestDispatcherTest {
     private static final long SESSION = 7;
 
     private boolean isSameConnection = true;
+    private long openedSessionId;
     private final List<ErrorCode> errors = new ArrayList<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -134,6 +138,10 @@ class RequestDispatcherTest {
                 errors.add(new ErrorReplyDecoder()
                         .wrapAndApplyHeader(buffer, offset, decoder)
                         .code());
+            } else if (decoder.templateId() == SessionEventDecoder.TEMPLATE_ID) {
+                openedSessionId = new SessionEventDecoder()
+                        .wrapAndApplyHeader(buffer, offset, decoder)
+                        .sessionId();
             }
             return SendOutcome.SENT;
         }
@@ -234,6 +242,25 @@ class RequestDispatcherTest {
     }
 
     @Test
+    void requestWithANewFieldIsAlsoRejectedOnASharedSession() {
+        connect(1, BooleanType.TRUE);
+        dispatch(new SessionCredentialsEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(openedSessionId)
+                .correlationId(5)
+                .putCredentials(new byte[1], 0, 1)
+                .encodedLength());
+        new StatusEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(openedSessionId)
+                .correlationId(5)
+                .groupId(HostedGroups.METADATA);
+        header.version(MessageHeaderEncoder.SCHEMA_VERSION + 1).blockLength(StatusEncoder.BLOCK_LENGTH + 1);
+        dispatch(StatusEncoder.BLOCK_LENGTH + 1);
+        assertThat(errors).containsExactly(ErrorCode.UNSUPPORTED_VERSION);
+    }
+
+    @Test
     void sessionIdIsUselessOnAnotherConnection() {
         connect(1);
         isSameConnection = false;
@@ -260,11 +287,16 @@ class RequestDispatcherTest {
     }
 
     private void connect(long clientId) {
+        connect(clientId, BooleanType.FALSE);
+    }
+
+    private void connect(long clientId, BooleanType isShared) {
         dispatch(new SessionConnectEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
                 .correlationId(1)
                 .clientId(clientId)
                 .protocolVersion(1)
+                .isShared(isShared)
                 .putCredentials(new byte[0], 0, 0)
                 .encodedLength());
         sessions.doWork(0);
