@@ -41,8 +41,15 @@ public final class BulkClient {
         return reply;
     }
 
-    /** Returns the API for resumable loads, whose writes are deduplicated across application restarts. */
+    /**
+     * Returns the API for resumable loads, whose writes are deduplicated across application restarts.
+     *
+     * @throws IllegalStateException on a view of a shared client, which may renumber writes
+     */
     public SequencedWrites sequenced() {
+        if (router.credential() != null) {
+            throw new IllegalStateException("a shared client has no sequenced writes; use GrapeClient.connect instead");
+        }
         return new SequencedWrites(router);
     }
 

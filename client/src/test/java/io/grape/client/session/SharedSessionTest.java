@@ -231,6 +231,12 @@ class SharedSessionTest {
     }
 
     @Test
+    void viewOffersNoSequencedWrites() {
+        GrapeClient view = TestClients.over(core, 9, Duration.ofMillis(1)).withCredentials(bytes(1));
+        assertThatThrownBy(view.bulk()::sequenced).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
     void oneKeyCannotTakeAllSlots() {
         run(10);
         GrapeClient client = TestClients.over(core, 9, Duration.ofMillis(1));
