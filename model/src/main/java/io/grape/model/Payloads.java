@@ -27,7 +27,7 @@ public final class Payloads {
     public static final int MAX_CONTAINERS = 250_000;
 
     /** Stored text up to this size cannot exceed the parser's limits on keys and numbers. */
-    public static final int ALWAYS_READABLE_BYTES = 1000;
+    private static final int SHORT_PAYLOAD_BYTES = 1000;
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final Parsers PARSERS = Parsers.json();
@@ -200,7 +200,7 @@ public final class Payloads {
      * Returns the stored form, after checking that {@link #parse} can read it.
      *
      * @param sizeCheck receives the growing size in bytes before the memory is allocated, and may throw
-     * @throws JacksonException if a key or number exceeds the parser's limits, which the generator does not have
+     * @throws JacksonException if the parser rejects a key or number that the generator has written
      */
     public static byte[] toReadableBytes(ObjectNode payload, IntConsumer sizeCheck) {
         if (payload.isEmpty()) {
@@ -215,13 +215,39 @@ public final class Payloads {
         };
         JSON.writeValue(out, payload);
         byte[] json = out.toByteArray();
-        if (json.length > ALWAYS_READABLE_BYTES) {
+        if (mayBeUnreadable(payload, json.length)) {
             try (JsonParser parser = PARSERS.open(json, 0, json.length)) {
                 parser.nextToken();
                 parser.skipChildren();
             }
         }
         return json;
+    }
+
+    /** Returns false if {@link #parse} certainly accepts the payload's stored form, which has the given size. */
+    public static boolean mayBeUnreadable(ObjectNode payload, long sizeBytes) {
+        return sizeBytes > SHORT_PAYLOAD_BYTES || hasSurrogateInKey(payload);
+    }
+
+    /** The generator escapes an unpaired surrogate, and the parser rejects that in a key. */
+    private static boolean hasSurrogateInKey(JsonNode value) {
+        for (Map.Entry<String, JsonNode> member : value.properties()) {
+            String key = member.getKey();
+            for (int i = 0; i < key.length(); i++) {
+                if (Character.isSurrogate(key.charAt(i))) {
+                    return true;
+                }
+            }
+            if (hasSurrogateInKey(member.getValue())) {
+                return true;
+            }
+        }
+        for (int i = 0; value.isArray() && i < value.size(); i++) {
+            if (hasSurrogateInKey(value.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Checks that {@code value} holds only JSON types, finite numbers and valid Unicode, within the limits of this class. */

@@ -120,7 +120,7 @@ public final class Updates {
     }
 
     private static void checkPayload(Point point) {
-        if (Payloads.size(point.payload()) > Payloads.ALWAYS_READABLE_BYTES) {
+        if (Payloads.mayBeUnreadable(point.payload(), Payloads.size(point.payload()))) {
             storedForm("point " + point.id(), point.payload());
         } else {
             // The caller may have changed the payload since it created the point.

@@ -2,12 +2,17 @@ package io.grape.model.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.model.ModelException;
 import io.grape.model.Payloads;
+import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.util.Map;
@@ -58,6 +63,16 @@ class StoredPayloadTest {
         payload.put("🍇" + Character.MIN_LOW_SURROGATE, new BigDecimal("1e30"));
 
         assertThat(Payloads.size(payload)).isEqualTo(Payloads.toBytes(payload).length);
+    }
+
+    @Test
+    void shortPayloadThatCouldNotBeReadBackIsRejected() {
+        ObjectNode broken = Payloads.empty();
+        broken.putArray("a").addObject().put("b" + Character.MIN_HIGH_SURROGATE, 1);
+        Update upsert = Update.upsert(new Point(PointId.of(1), Map.of(), broken));
+
+        assertThatThrownBy(() -> Updates.storedForm("point 1", broken)).isInstanceOf(ModelException.class);
+        assertThatThrownBy(() -> Updates.checkPayloads(upsert)).isInstanceOf(ModelException.class);
     }
 
     private String response() {
