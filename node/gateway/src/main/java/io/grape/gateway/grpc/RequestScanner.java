@@ -8,6 +8,7 @@ import com.google.protobuf.WireFormat;
 import io.grape.gateway.core.Backend;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
+import io.qdrant.client.grpc.Points;
 import java.io.IOException;
 
 /** Inspects a serialized request before it is parsed, because two bytes on the wire can become hundreds on the heap. */
@@ -19,6 +20,11 @@ final class RequestScanner {
     private static final int HEAP_PER_BYTE = 6;
     private static final int HEAP_PER_SCALAR = 64;
     private static final int HEAP_PER_MESSAGE = 256;
+    private static final int HEAP_PER_ROW = 128;
+
+    /** Divides the components of a legacy multi-vector into rows, which are not messages. */
+    private static final FieldDescriptor ROW_COUNT =
+            Points.Vector.getDescriptor().findFieldByNumber(Points.Vector.VECTORS_COUNT_FIELD_NUMBER);
 
     private RequestScanner() {}
 
@@ -37,6 +43,7 @@ final class RequestScanner {
         Checks.range("nesting depth of messages", depth, 1, MAX_DEPTH);
         long bytes = HEAP_PER_MESSAGE;
         long seen = 0;
+        int maxRows = in.getBytesUntilLimit() / Float.BYTES;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             int wireType = WireFormat.getTagWireType(tag);
@@ -55,6 +62,8 @@ final class RequestScanner {
                 int outer = in.pushLimit(in.readRawVarint32());
                 bytes += scan(in, field.getMessageType(), depth + 1, isWrite);
                 in.popLimit(outer);
+            } else if (field.equals(ROW_COUNT)) {
+                bytes += HEAP_PER_ROW * Math.min(Integer.toUnsignedLong(in.readUInt32()), maxRows);
             } else {
                 in.skipField(tag);
                 bytes += HEAP_PER_SCALAR;

@@ -12,6 +12,7 @@ import io.grape.model.json.PackedArray;
 import io.grape.model.json.PointCodec;
 import io.qdrant.client.grpc.Points;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Random;
@@ -34,6 +35,21 @@ class RequestTreesTest {
         assertThatThrownBy(() -> parse(HexFormat.of().parseHex("0a050000803f00"), Points.DenseVector.getDescriptor()))
                 .isInstanceOf(ModelException.class)
                 .hasMessageContaining("ends within a float");
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Older clients send only the deprecated fields.
+    void rowsOfALegacyMultiVectorCountTowardsItsHeap() throws IOException {
+        int rows = 1000;
+        Points.Vector vector = Points.Vector.newBuilder()
+                .addAllData(Collections.nCopies(rows, 1f))
+                .setVectorsCount(rows)
+                .build();
+        byte[] request = Points.Vectors.newBuilder().setVector(vector).build().toByteArray();
+
+        // A row is an array, and a node with a list view of it.
+        assertThat(RequestScanner.heapBytes(request, Points.Vectors.getDescriptor(), true))
+                .isGreaterThan(100L * rows);
     }
 
     @Test
