@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes replies and sends them to client sessions. Not thread-safe; each responding thread has its own instance.
  *
  * <p>Sending never blocks, so one slow client cannot stall a shared thread: the egress queues what the stream cannot
- * accept. If that queue is full, a result is replaced by {@code BACK_PRESSURE}, and the client retries.
+ * accept. If that queue is full, the result of a read is replaced by {@code BACK_PRESSURE}, and the client retries. The
+ * result of a write is dropped instead, because that error would tell the client that the write had no effect.
  */
 public final class ReplyPublisher implements ResponseSender {
 
@@ -92,12 +93,6 @@ public final class ReplyPublisher implements ResponseSender {
     @Override
     @HotPath
     public void written(long sessionId, long correlationId, long index, int changed, int replaced, boolean duplicate) {
-        Session session = sessions.find(sessionId);
-        if (session == null) {
-            return;
-        }
-        session.audit().onReply(correlationId, ErrorCode.OK, "");
-        recorder.succeeded(sessionId, correlationId);
         writeReply
                 .wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(sessionId)
@@ -107,7 +102,7 @@ public final class ReplyPublisher implements ResponseSender {
                 .changed(changed)
                 .replaced(replaced)
                 .duplicate(duplicate ? BooleanType.TRUE : BooleanType.FALSE);
-        offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + writeReply.encodedLength());
+        offerResult(sessionId, buffer, MessageHeaderEncoder.ENCODED_LENGTH + writeReply.encodedLength());
     }
 
     @Override
@@ -121,7 +116,7 @@ public final class ReplyPublisher implements ResponseSender {
                 .changed(counts.changed())
                 .inserted(counts.inserted())
                 .replaced(counts.replaced());
-        send(sessionId, buffer, reply.limit());
+        offerResult(sessionId, buffer, reply.limit());
     }
 
     @Override
@@ -198,19 +193,27 @@ public final class ReplyPublisher implements ResponseSender {
     @Override
     @HotPath
     public void send(long sessionId, MutableDirectBuffer message, int length) {
-        Session session = sessions.find(sessionId);
-        if (session != null) {
-            long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
-            recorder.succeeded(sessionId, correlationId);
-            session.audit().onReply(correlationId, ErrorCode.OK, "");
-            SendOutcome outcome = offer(session, message, length);
-            if (outcome == SendOutcome.BACK_PRESSURED) {
-                rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE);
-            } else if (outcome == SendOutcome.TOO_LONG) {
-                // A retry would fail in the same way, so report an error instead of dropping the reply.
-                rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, responseTooLarge(length));
-            }
+        long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        SendOutcome outcome = offerResult(sessionId, message, length);
+        if (outcome == SendOutcome.BACK_PRESSURED) {
+            rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE);
+        } else if (outcome == SendOutcome.TOO_LONG) {
+            // A retry would fail in the same way, so report an error instead of dropping the reply.
+            rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, responseTooLarge(length));
         }
+    }
+
+    /** Records a successful request and offers its reply. Returns null if the session is closed. */
+    @HotPath
+    private @Nullable SendOutcome offerResult(long sessionId, MutableDirectBuffer message, int length) {
+        Session session = sessions.find(sessionId);
+        if (session == null) {
+            return null;
+        }
+        long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        recorder.succeeded(sessionId, correlationId);
+        session.audit().onReply(correlationId, ErrorCode.OK, "");
+        return offer(session, message, length);
     }
 
     @HotPath

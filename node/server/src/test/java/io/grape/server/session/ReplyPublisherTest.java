@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.server.security.AuditLog;
+import io.grape.store.request.UpdateCounts;
 import io.grape.transport.SendOutcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +25,16 @@ class ReplyPublisherTest {
     /** Records replies and rejects those above the maximum length. */
     private static final class RecordingEgress extends ConnectedEgress {
         private final List<String> received = new ArrayList<>();
+        private int refusals;
 
         @Override
         public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
             if (length > MAX_LENGTH) {
                 return SendOutcome.TOO_LONG;
+            }
+            if (refusals > 0) {
+                refusals--;
+                return SendOutcome.BACK_PRESSURED;
             }
             MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
             if (header.templateId() == ErrorReplyDecoder.TEMPLATE_ID) {
@@ -79,6 +85,19 @@ class ReplyPublisherTest {
         replies.send(5, response, MAX_LENGTH);
         replies.send(5, response, MAX_LENGTH + 1);
         assertThat(egress.received).containsExactly("response", "77: " + ErrorCode.MESSAGE_TOO_LARGE);
+    }
+
+    @Test
+    void appliedUpdateIsNeverReportedAsRefused() {
+        RecordingEgress egress = new RecordingEgress();
+        ReplyPublisher replies = newPublisher(egress);
+        egress.refusals = 1;
+
+        replies.updated(5, 77, 1, new UpdateCounts(1, 1, 0), false);
+        assertThat(egress.received).isEmpty();
+
+        replies.updated(5, 77, 1, new UpdateCounts(1, 1, 0), true);
+        assertThat(egress.received).containsExactly("response");
     }
 
     @Test
