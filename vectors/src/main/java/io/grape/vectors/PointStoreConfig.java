@@ -89,12 +89,6 @@ public record PointStoreConfig(
                 directory, columns, sizes, budgetBytes, initialIdEntries, newDiskSpace, preallocator);
     }
 
-    /** Returns a copy with another budget and the same file sizes. */
-    public PointStoreConfig withBudget(long newBudgetBytes) {
-        return new PointStoreConfig(
-                directory, columns, sizes, newBudgetBytes, initialIdEntries, diskSpace, preallocator);
-    }
-
     private static void require(boolean condition, String name, long value) {
         if (!condition) {
             throw new VectorsException(Reason.INVALID_CONFIG, name + " " + value + " is out of range");

@@ -122,11 +122,6 @@ public final class QueryCodec {
         };
     }
 
-    /** Decodes the {@code query} member of a request. */
-    public static Query decodeQuery(JsonNode tree) {
-        return query(Input.of(tree));
-    }
-
     /** Encodes {@code order_by}. */
     public static JsonNode encodeOrderBy(Query.OrderBy order) {
         return Trees.putIfPresent(
@@ -143,17 +138,10 @@ public final class QueryCodec {
                 Trees.object(Trees.name(selector.mode()), Trees.array(selector.paths(), Trees::scalar));
         };
     }
-    /** Decodes {@code with_payload}. */
-    public static PayloadSelector decodePayloadSelector(JsonNode tree) {
-        return payloadSelector(Input.of(tree));
-    }
+
     /** Encodes {@code with_vector}. */
     public static JsonNode encodeVectorSelector(VectorSelector selector) {
         return selector.names().isEmpty() ? Trees.scalar(selector.all()) : Trees.array(selector.names(), Trees::scalar);
-    }
-    /** Decodes {@code with_vector}. */
-    public static VectorSelector decodeVectorSelector(JsonNode tree) {
-        return vectorSelector(Input.of(tree));
     }
 
     static ObjectNode putSelectors(ObjectNode tree, PayloadSelector payload, VectorSelector vectors) {

@@ -84,7 +84,7 @@ class ApplyRulesTest {
     void checksThatApplyRunsAreUnchanged() throws IOException {
         assertThat(rules())
                 .as(
-                        "These checks run on committed entries. Put a new rule in UpdateValidator or a request codec, or make it"
+                        "These checks run on committed entries. Put a new rule in UpdateRequests or UpdateValidator, or make it"
                                 + " depend on the feature version. Edit the file only if every old entry keeps its outcome.")
                 .containsExactlyInAnyOrderElementsOf(GoldenFiles.lines("apply-rules.txt"));
     }
