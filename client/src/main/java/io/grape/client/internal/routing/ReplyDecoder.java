@@ -50,7 +50,8 @@ public final class ReplyDecoder {
     public static WriteResult write(DirectBuffer buffer, int offset, List<Position> positions) {
         var reply = new WriteReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         List<Position> parts = positions.isEmpty() ? List.of(new Position(reply.groupId(), reply.index())) : positions;
-        var result = new WriteResult(reply.changed(), 0, reply.replaced(), reply.duplicate() == BooleanType.TRUE, parts);
+        var result =
+                new WriteResult(reply.changed(), 0, reply.replaced(), reply.duplicate() == BooleanType.TRUE, parts);
         // After a migration, a group may have committed several parts. The sum keeps its last position.
         return parts.size() == 1 ? result : WriteResult.EMPTY.plus(result);
     }
