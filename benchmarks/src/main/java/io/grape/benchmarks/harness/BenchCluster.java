@@ -86,7 +86,7 @@ public final class BenchCluster implements AutoCloseable {
             return this;
         }
 
-        /** Starts the nodes in a subdirectory, which is cleared first, and waits until their gateways listen. */
+        /** Starts the nodes in a subdirectory, which is cleared first, and waits until they are ready. */
         public BenchCluster start(Path parent) throws IOException {
             Path home = Directories.recreate(parent.toAbsolutePath().resolve("nodes"));
             LocalCluster processes = LocalCluster.create(new ClusterSpec(nodes, home, program, syncPolicy), false);
@@ -103,6 +103,7 @@ public final class BenchCluster implements AutoCloseable {
                 }
                 processes.startAll();
                 processes.awaitGateways(TIMEOUT);
+                Await.until("readiness", TIMEOUT, () -> processes.nodeIds().stream().allMatch(cluster::isReady));
                 return cluster;
             } catch (IOException | RuntimeException e) {
                 cluster.close();
@@ -240,6 +241,15 @@ public final class BenchCluster implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean isReady(int node) {
+        try {
+            fetch(node, "/readyz");
+            return true;
+        } catch (UncheckedIOException unavailable) {
+            return false;
         }
     }
 
