@@ -103,7 +103,8 @@ public final class BenchCluster implements AutoCloseable {
                 }
                 processes.startAll();
                 processes.awaitGateways(TIMEOUT);
-                Await.until("readiness", TIMEOUT, () -> processes.nodeIds().stream().allMatch(cluster::isReady));
+                Await.until(
+                        "readiness", TIMEOUT, () -> processes.nodeIds().stream().allMatch(cluster::isReady));
                 return cluster;
             } catch (IOException | RuntimeException e) {
                 cluster.close();
