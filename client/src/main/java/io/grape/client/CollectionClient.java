@@ -223,9 +223,9 @@ public final class CollectionClient {
                 .iterator();
     }
 
-    /** Counts all points at the given consistency level. */
-    public CountResult count(Consistency consistency) {
-        return withConsistency(consistency).count(Filter.all());
+    /** Counts all points. */
+    public CountResult count() {
+        return count(Filter.all());
     }
 
     /**
@@ -325,7 +325,7 @@ public final class CollectionClient {
         CollectionInfo collection = binding.resolve();
         // A linearizable read gives the positions that include every acknowledged write.
         return new CompactionCall(router, collection)
-                .run(client.on(collection).count(Consistency.LINEARIZABLE).positions());
+                .run(client.on(collection).count().positions());
     }
 
     /** Fetches the current schema, point count and indexing progress. */

@@ -102,9 +102,9 @@ class CollectionClientScenario extends ClientFixture {
             CollectionClient words = client.on(WORDS);
             assertThat(words.collection()).isEqualTo(WORDS);
             List<Position> minPositions = List.of(new Position(1, 11), new Position(2, 22));
-            assertThat(words.count(Consistency.atLeast(minPositions)))
+            assertThat(words.withConsistency(Consistency.atLeast(minPositions)).count())
                     .isEqualTo(new CountResult(300, List.of(new Position(1, 71), new Position(2, 72))));
-            assertThat(words.count(Consistency.LINEARIZABLE).points()).isEqualTo(300);
+            assertThat(words.count().points()).isEqualTo(300);
         }
         List<String> sent = new ArrayList<>();
         for (Request received : requestsOfType(QueryDecoder.TEMPLATE_ID)) {
@@ -129,9 +129,9 @@ class CollectionClientScenario extends ClientFixture {
         };
         try (GrapeClient client = connect()) {
             CollectionClient words = client.on(WORDS);
-            assertFailsWith(ErrorCode.UNKNOWN_COLLECTION, () -> words.count(Consistency.LOCAL));
+            assertFailsWith(ErrorCode.UNKNOWN_COLLECTION, () -> words.withConsistency(Consistency.LOCAL).count());
             cluster.script = FakeNode::acknowledge;
-            assertThatThrownBy(() -> words.count(Consistency.LOCAL))
+            assertThatThrownBy(() -> words.withConsistency(Consistency.LOCAL).count())
                     .hasMessageContaining("expected reply template " + QueryReplyDecoder.TEMPLATE_ID)
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));

@@ -121,7 +121,7 @@ class LargeMigrationSystemTest {
         }
         System.out.printf("Moved %d MiB in %d ms%n", SIZE_MIB, (System.nanoTime() - startNs) / 1_000_000);
         assertThat(client.shards().table().groupOf(0)).isEqualTo(destination);
-        assertThat(client.on(points).count(Consistency.LINEARIZABLE).points()).isEqualTo(ids.length + 1);
+        assertThat(client.on(points).count().points()).isEqualTo(ids.length + 1);
         for (int first = 0; first < ids.length; first += POINTS_PER_MIB) {
             assertThat(client.on(points)
                             .retrieve(RetrieveRequest.of(Arrays.copyOfRange(ids, first, first + POINTS_PER_MIB))

@@ -50,7 +50,7 @@ class MigrationCrashSystemTest {
             cluster.verifyAllNodes(acknowledged);
             assertThat(cluster.client()
                             .on(cluster.collection())
-                            .count(Consistency.LINEARIZABLE)
+                            .count()
                             .points())
                     .isGreaterThanOrEqualTo(acknowledged.cardinality());
         }

@@ -109,7 +109,7 @@ class RebalanceCommandTest {
             assertThat(rebalance("status")).contains("run 1 finished", "6 of 6 shards", "##] 100 %");
             assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
             assertThat(client.on(client.collection("points"))
-                            .count(Consistency.LINEARIZABLE)
+                            .count()
                             .points())
                     .isEqualTo(500);
             assertThat(client.shards().run().moves()).isEmpty();

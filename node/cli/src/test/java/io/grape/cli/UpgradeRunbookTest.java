@@ -112,7 +112,7 @@ class UpgradeRunbookTest {
     private void writeAndRead(CollectionClient points) {
         while (!isStopping) {
             points.upsert(Point.of(acknowledged.get(), new float[] {1, 2}));
-            assertThat(points.count(Consistency.LINEARIZABLE).points()).isEqualTo(acknowledged.incrementAndGet());
+            assertThat(points.count().points()).isEqualTo(acknowledged.incrementAndGet());
         }
     }
 

@@ -130,7 +130,7 @@ class ScopedKeyTest {
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(1).limit(1)),
                 () -> tenant.on(theirs).delete(1),
-                () -> tenant.on(theirs).count(Consistency.LOCAL),
+                () -> tenant.on(theirs).withConsistency(Consistency.LOCAL).count(),
                 () -> tenant.on(theirs).rename("mine-now"),
                 () -> tenant.on("mine").rename("other"),
                 () -> tenant.updateAliases(AliasAction.create("mine-now", "theirs")),
@@ -156,7 +156,7 @@ class ScopedKeyTest {
         live.upsert(Point.of(1));
         admin.on("mine-live").rename("archived");
         admin.createCollection("mine-live", 1, Metric.DOT);
-        assertThat(live.count(Consistency.LINEARIZABLE).points()).isZero();
+        assertThat(live.count().points()).isZero();
     }
 
     @Test

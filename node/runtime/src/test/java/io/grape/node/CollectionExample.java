@@ -24,7 +24,7 @@ final class CollectionExample {
     static int run(GrapeClient client, CollectionInfo films) {
         int seen = 0;
         // PAGE begins
-        long live = client.on(films).count(Consistency.LINEARIZABLE).points();
+        long live = client.on(films).count().points();
 
         // Iterate over all points in id order, 100 per page.
         for (Hit point : client.on(films).scrollAll(ScrollRequest.all().limit(100))) {

@@ -84,7 +84,7 @@ class CollectionOperationsTest {
 
     private static boolean isUnknown(CollectionInfo collection) {
         try {
-            grape.client().on(collection).count(Consistency.LINEARIZABLE);
+            grape.client().on(collection).count();
             return false;
         } catch (GrapeException ex) {
             return ex.code() == ErrorCode.UNKNOWN_COLLECTION;
@@ -95,11 +95,11 @@ class CollectionOperationsTest {
     void countsLivePoints() {
         CollectionInfo collection = createCollection("counted", 20);
         WriteResult deleted = grape.client().on(collection).delete(3, 4, 99);
-        assertThat(grape.client().on(collection).count(Consistency.LINEARIZABLE).points())
+        assertThat(grape.client().on(collection).count().points())
                 .isEqualTo(18);
         assertThat(grape.client()
                         .on(collection)
-                        .count(Consistency.atLeast(deleted.position()))
+                        .withConsistency(Consistency.atLeast(deleted.position())).count()
                         .positions()
                         .getFirst()
                         .index())
@@ -296,8 +296,8 @@ class CollectionOperationsTest {
             }
             multiGroup.client().bulk().upsert(collection, batch);
             var operations = multiGroup.client().on(collection);
-            assertThat(operations.count(Consistency.LINEARIZABLE).points()).isEqualTo(90);
-            assertThat(operations.count(Consistency.LINEARIZABLE).positions()).hasSize(3);
+            assertThat(operations.count().points()).isEqualTo(90);
+            assertThat(operations.count().positions()).hasSize(3);
             List<Long> ids = new ArrayList<>();
             operations
                     .scrollAll(ScrollRequest.all().limit(7))
@@ -316,7 +316,7 @@ class CollectionOperationsTest {
                     .isEqualTo(90);
             CollectionInfo renamed = operations.rename("spread-later");
             multiGroup.client().bulk().upsert(renamed, new PointBatch(2).add(1000, new float[] {1, 1}));
-            assertThat(operations.count(Consistency.LINEARIZABLE).points()).isEqualTo(91);
+            assertThat(operations.count().points()).isEqualTo(91);
             for (int groupId : multiGroup.client().groupIds()) {
                 assertThat(multiGroup.client().changes(new Position(groupId, 1)).poll(Duration.ofSeconds(30)))
                         .isNotEmpty()

@@ -48,7 +48,7 @@ class ManyCheckpointsTest {
         });
         try (GrapeNode _ = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
-            assertThat(client.on(points).count(Consistency.LINEARIZABLE).points())
+            assertThat(client.on(points).count().points())
                     .isEqualTo(POINTS);
         }
     }

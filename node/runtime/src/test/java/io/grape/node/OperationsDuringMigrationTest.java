@@ -179,8 +179,8 @@ class OperationsDuringMigrationTest {
     void countsAreExact() throws InterruptedException {
         CollectionClient collection = client.on(points);
         runDuringMigrations(1, () -> {
-            assertThat(collection.count(Consistency.LINEARIZABLE).points()).isEqualTo(POINTS);
-            assertThat(collection.count(Consistency.LOCAL).points()).isEqualTo(POINTS);
+            assertThat(collection.count().points()).isEqualTo(POINTS);
+            assertThat(collection.withConsistency(Consistency.LOCAL).count().points()).isEqualTo(POINTS);
         });
     }
 

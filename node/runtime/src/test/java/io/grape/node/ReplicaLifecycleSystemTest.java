@@ -108,7 +108,7 @@ class ReplicaLifecycleSystemTest {
             Files.write(segment, bytes);
             nodes.start(owner);
             assertThat(client.on(client.collection("points"))
-                            .count(Consistency.LINEARIZABLE)
+                            .count()
                             .points())
                     .isEqualTo(POINTS);
         }
@@ -157,7 +157,7 @@ class ReplicaLifecycleSystemTest {
             nodes.stop(1);
             client.bulk().upsert(points, new PointBatch(1).add(POINTS, new float[] {0}));
             client.createCollection("more", 1, Metric.DOT);
-            assertThat(client.on(points).count(Consistency.LINEARIZABLE).points())
+            assertThat(client.on(points).count().points())
                     .isEqualTo(POINTS + 1);
         }
     }
