@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
@@ -29,6 +30,10 @@ public final class JsonBody implements AutoCloseable {
     private static final Parsers PARSERS = Parsers.json(
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .rejectingDuplicates();
+
+    /** The parts of Jackson's messages that name its settings, which a client cannot change. */
+    private static final Pattern PARSER_SETTINGS = Pattern.compile(
+            "(?<=\\[)Source: [^;]*; |: enable `[^`]*` to allow|, from `[^`]*`| \\((consider enabling|not recognized as one since) .*\\)");
 
     /** The text of a vector is three to five times its size, so up to 4 MiB of buffers are reused. */
     private static final Deque<byte[]> FREE_BUFFERS = new LinkedBlockingDeque<>(128);
@@ -105,7 +110,7 @@ public final class JsonBody implements AutoCloseable {
             InputStream text = new SequenceInputStream(Collections.enumeration(chunks));
             return Parsers.readDocument(PARSERS.open(text, length), RequestReader::read);
         } catch (JacksonException ex) {
-            throw ModelException.malformed(ex.getOriginalMessage().replaceAll("\\[Source: [^;]*; ", "[")
+            throw ModelException.malformed(PARSER_SETTINGS.matcher(ex.getOriginalMessage()).replaceAll("")
                     + (ex.getLocation() == null
                             ? ""
                             : " at line " + ex.getLocation().getLineNr() + " column "
