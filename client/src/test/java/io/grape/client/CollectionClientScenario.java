@@ -129,7 +129,9 @@ class CollectionClientScenario extends ClientFixture {
         };
         try (GrapeClient client = connect()) {
             CollectionClient words = client.on(WORDS);
-            assertFailsWith(ErrorCode.UNKNOWN_COLLECTION, () -> words.withConsistency(Consistency.LOCAL).count());
+            assertFailsWith(
+                    ErrorCode.UNKNOWN_COLLECTION,
+                    () -> words.withConsistency(Consistency.LOCAL).count());
             cluster.script = FakeNode::acknowledge;
             assertThatThrownBy(() -> words.withConsistency(Consistency.LOCAL).count())
                     .hasMessageContaining("expected reply template " + QueryReplyDecoder.TEMPLATE_ID)

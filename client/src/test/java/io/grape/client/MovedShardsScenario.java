@@ -313,7 +313,11 @@ class MovedShardsScenario extends ClientFixture {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(
                 configWithoutResends().maxInFlight(maxInFlight).build())) {
-            assertThat(client.on(WORDS).withConsistency(Consistency.LOCAL).count().points()).isEqualTo(100);
+            assertThat(client.on(WORDS)
+                            .withConsistency(Consistency.LOCAL)
+                            .count()
+                            .points())
+                    .isEqualTo(100);
             assertThat(replies).hasValueGreaterThan(2);
         }
     }

@@ -8,7 +8,6 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.model.Payloads;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;

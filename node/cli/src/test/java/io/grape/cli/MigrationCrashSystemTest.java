@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.WriteStream;
 import io.grape.client.GrapeClient;
-import io.grape.client.collection.Consistency;
 import io.grape.shards.ShardTable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,10 +47,7 @@ class MigrationCrashSystemTest {
                 acknowledged = stream.stop();
             }
             cluster.verifyAllNodes(acknowledged);
-            assertThat(cluster.client()
-                            .on(cluster.collection())
-                            .count()
-                            .points())
+            assertThat(cluster.client().on(cluster.collection()).count().points())
                     .isGreaterThanOrEqualTo(acknowledged.cardinality());
         }
     }

@@ -6,7 +6,6 @@ import io.grape.client.GrapeClient;
 import io.grape.client.admin.Rebalance;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.TestNode;
@@ -108,10 +107,7 @@ class RebalanceCommandTest {
             assertThat(finished.isAutomatic()).isTrue();
             assertThat(rebalance("status")).contains("run 1 finished", "6 of 6 shards", "##] 100 %");
             assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
-            assertThat(client.on(client.collection("points"))
-                            .count()
-                            .points())
-                    .isEqualTo(500);
+            assertThat(client.on(client.collection("points")).count().points()).isEqualTo(500);
             assertThat(client.shards().run().moves()).isEmpty();
         }
     }

@@ -7,7 +7,6 @@ import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.ClusterStatus;
 import io.grape.client.admin.NodeStatus;
-import io.grape.client.collection.Consistency;
 import io.grape.codecs.FeatureVersion;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;

@@ -3,7 +3,6 @@ package io.grape.node;
 import io.grape.client.ChangeFeed;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;

@@ -95,11 +95,11 @@ class CollectionOperationsTest {
     void countsLivePoints() {
         CollectionInfo collection = createCollection("counted", 20);
         WriteResult deleted = grape.client().on(collection).delete(3, 4, 99);
-        assertThat(grape.client().on(collection).count().points())
-                .isEqualTo(18);
+        assertThat(grape.client().on(collection).count().points()).isEqualTo(18);
         assertThat(grape.client()
                         .on(collection)
-                        .withConsistency(Consistency.atLeast(deleted.position())).count()
+                        .withConsistency(Consistency.atLeast(deleted.position()))
+                        .count()
                         .positions()
                         .getFirst()
                         .index())

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.model.schema.Metric;
 import io.grape.store.config.NodeLimits;
 import java.lang.management.BufferPoolMXBean;
@@ -48,8 +47,7 @@ class ManyCheckpointsTest {
         });
         try (GrapeNode _ = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
-            assertThat(client.on(points).count().points())
-                    .isEqualTo(POINTS);
+            assertThat(client.on(points).count().points()).isEqualTo(POINTS);
         }
     }
 

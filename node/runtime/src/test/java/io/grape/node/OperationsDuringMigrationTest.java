@@ -180,7 +180,8 @@ class OperationsDuringMigrationTest {
         CollectionClient collection = client.on(points);
         runDuringMigrations(1, () -> {
             assertThat(collection.count().points()).isEqualTo(POINTS);
-            assertThat(collection.withConsistency(Consistency.LOCAL).count().points()).isEqualTo(POINTS);
+            assertThat(collection.withConsistency(Consistency.LOCAL).count().points())
+                    .isEqualTo(POINTS);
         });
     }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
@@ -107,10 +106,7 @@ class ReplicaLifecycleSystemTest {
             bytes[1_000] ^= 1;
             Files.write(segment, bytes);
             nodes.start(owner);
-            assertThat(client.on(client.collection("points"))
-                            .count()
-                            .points())
-                    .isEqualTo(POINTS);
+            assertThat(client.on(client.collection("points")).count().points()).isEqualTo(POINTS);
         }
     }
 
@@ -157,8 +153,7 @@ class ReplicaLifecycleSystemTest {
             nodes.stop(1);
             client.bulk().upsert(points, new PointBatch(1).add(POINTS, new float[] {0}));
             client.createCollection("more", 1, Metric.DOT);
-            assertThat(client.on(points).count().points())
-                    .isEqualTo(POINTS + 1);
+            assertThat(client.on(points).count().points()).isEqualTo(POINTS + 1);
         }
     }
 

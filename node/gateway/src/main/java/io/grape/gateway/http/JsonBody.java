@@ -110,11 +110,12 @@ public final class JsonBody implements AutoCloseable {
             InputStream text = new SequenceInputStream(Collections.enumeration(chunks));
             return Parsers.readDocument(PARSERS.open(text, length), RequestReader::read);
         } catch (JacksonException ex) {
-            throw ModelException.malformed(PARSER_SETTINGS.matcher(ex.getOriginalMessage()).replaceAll("")
-                    + (ex.getLocation() == null
-                            ? ""
-                            : " at line " + ex.getLocation().getLineNr() + " column "
-                                    + ex.getLocation().getColumnNr()));
+            throw ModelException.malformed(
+                    PARSER_SETTINGS.matcher(ex.getOriginalMessage()).replaceAll("")
+                            + (ex.getLocation() == null
+                                    ? ""
+                                    : " at line " + ex.getLocation().getLineNr() + " column "
+                                            + ex.getLocation().getColumnNr()));
         }
     }
 

@@ -16,7 +16,10 @@ class JsonBodyTest {
         assertThatThrownBy(() -> parse("[".repeat(200)))
                 .hasMessage("Document nesting depth (161) exceeds the maximum allowed (160)");
         for (String json : new String[] {"[+1]", "[/* comment */]", "[\u001e]", "[1"}) {
-            assertThatThrownBy(() -> parse(json)).message().contains("at line 1").doesNotContain("Feature");
+            assertThatThrownBy(() -> parse(json))
+                    .message()
+                    .contains("at line 1")
+                    .doesNotContain("Feature");
         }
     }
 
