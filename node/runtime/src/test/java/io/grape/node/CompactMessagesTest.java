@@ -81,8 +81,8 @@ class CompactMessagesTest {
                     new GroupSettings(16, 2),
                     OperationSettings.embedded());
             nodes.start(1, NodeLimits.defaults(), NodeEnvironment.DEFAULT.withFeatureVersion(featureVersion));
-            client = nodes.connectTo(1);
-            admin = nodes.connectTo(1);
+            client = nodes.connect(Duration.ofMinutes(1));
+            admin = nodes.connect(Duration.ofMinutes(1));
             Wait.until("the activation", () -> client.status().activeFeatureVersion() == featureVersion);
         }
 
