@@ -160,11 +160,24 @@ public final class PointStore implements AutoCloseable {
      * Inserts a point, or replaces the point with the same id. Values of unknown columns are ignored. Allocation-free
      * in steady state.
      *
+     * <p>A point whose vectors are all unchanged keeps its row, as with {@link #setPayload}, and is not indexed again.
+     *
      * @throws VectorsException with INVALID_VECTOR, PAYLOAD_TOO_LARGE, BUDGET_EXCEEDED, DISK_FULL or STORE_CLOSED;
      *     the store is left unchanged
      */
     @HotPath
     public void put(Row row) {
+        int number = findForWrite(row.idHigh(), row.idLow());
+        if (number != StoreView.NO_ROW && rows.hasSameVectors(number, row)) {
+            setPayload(row);
+        } else {
+            append(row);
+        }
+    }
+
+    /** Like {@link #put}, but always adds a row, so that a compacted copy has one for each row that it replays. */
+    @HotPath
+    void append(Row row) {
         IdMap idMap = beginWrite();
         checkPayload(row);
         for (StoredColumn column : rows.files().columns()) {

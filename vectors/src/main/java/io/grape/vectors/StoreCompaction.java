@@ -145,7 +145,7 @@ public final class StoreCompaction {
         long sequence = Math.min(appendedAt, Math.min(revisedAt, deletedAt));
         target.setSequence(sequence - 1);
         if (sequence == appendedAt) {
-            target.put(table.read(takeRow(), Math.max(sequence, startSequence), files.columns(), row));
+            target.append(table.read(takeRow(), Math.max(sequence, startSequence), files.columns(), row));
             nextDeletion += deletedAt == sequence ? 1 : 0;
         } else if (sequence == revisedAt) {
             target.setPayload(table.readRevision(nextRevision++, row));

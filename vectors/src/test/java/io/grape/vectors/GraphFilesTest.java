@@ -144,7 +144,7 @@ class GraphFilesTest {
                 }
                 assertValidResults(searcher);
                 for (int id = 0; id < POINTS; id++) {
-                    put(store, id, 2, vector(id));
+                    TestVectors.replaceRow(store, id, 2, vector(id));
                 }
                 GraphSearchTest.drain(indexer);
                 assertThat(indexer.backlog()).isZero();

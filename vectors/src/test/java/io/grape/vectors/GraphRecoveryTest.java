@@ -55,7 +55,7 @@ class GraphRecoveryTest {
         crashAfter((store, indexer) -> {
             for (int round = 0; round < 4; round++) {
                 for (int id = 0; id < POINTS; id++) {
-                    put(store, id, 2 + round, vector(id + POINTS));
+                    put(store, id, 2 + round, vector(id + (round + 1) * POINTS));
                 }
                 GraphSearchTest.drain(indexer);
             }

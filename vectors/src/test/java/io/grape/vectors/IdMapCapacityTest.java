@@ -43,9 +43,15 @@ class IdMapCapacityTest {
     /** Returns a configuration whose budget barely covers the rows and the initial id map. */
     private PointStoreConfig tightConfig() {
         try (PointStore store = PointStore.open(config("unconstrained", 1L << 30))) {
-            put(store, 0, 1, 1, 1);
+            createFiles(store);
             return config("tight", store.fileBytes() + SPARE_BYTES);
         }
+    }
+
+    /** Writes one point twice, which creates the first files of rows and of revisions. */
+    private static void createFiles(PointStore store) {
+        put(store, 0, 1, 1, 1);
+        put(store, 0, 2, 1, 1);
     }
 
     private static int fillToCapacity(PointStore store) {
@@ -66,7 +72,7 @@ class IdMapCapacityTest {
     @Test
     void fullMapAllowsDeletesAndGrowsWithLargerBudget() {
         try (PointStore store = PointStore.open(tightConfig())) {
-            put(store, 0, 1, 1, 1);
+            createFiles(store);
 
             assertThatThrownBy(() -> {
                         for (int id = 1; id < ROWS; id++) {

@@ -169,7 +169,7 @@ class StoreCompactionTest {
     void compactionRequiresTwoThirdsDeletedAndMinimumRowCount() {
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN))) {
             for (int i = 0; i < 30; i++) {
-                TestVectors.put(store, i % 10, i, 1, 2, 3);
+                TestVectors.put(store, i % 10, i, i, 2, 3);
             }
             assertThat(StoreCompaction.shouldCompact(store, 20)).isTrue();
             assertThat(StoreCompaction.shouldCompact(store, 21)).isFalse();

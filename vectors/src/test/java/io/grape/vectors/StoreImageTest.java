@@ -220,7 +220,8 @@ class StoreImageTest {
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 500);
             StoreManifest first = store.captureManifest(1);
-            fill(store, 0, 10);
+            store.remove(0, 0);
+            fill(store, 500, 510);
             StoreManifest second = store.captureManifest(2);
             StoreImage image = new StoreImage(config.directory(), second);
             AtomicInteger chunks = new AtomicInteger();

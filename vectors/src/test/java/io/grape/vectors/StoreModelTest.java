@@ -72,7 +72,7 @@ class StoreModelTest {
         for (int i = 0; i < count; i++) {
             long id = random.nextLong(-IDS / 2, IDS / 2);
             Row row = TestRows.random(random, id, ++version, columns);
-            switch (random.nextInt(4)) {
+            switch (random.nextInt(5)) {
                 case 0 -> assertThat(store.delete(0, id)).isEqualTo(model.remove(id) != null);
                 case 1 -> {
                     int number = store.writerView().find(0, id);
@@ -82,6 +82,17 @@ class StoreModelTest {
                             id,
                             (_, old) ->
                                     TestRows.copy(old, columns).version(version).copyValue(row, Row.PAYLOAD));
+                }
+                case 2 -> {
+                    // Repeats the point's vectors, except for at most one.
+                    int changed = random.nextInt(2 * columns.size());
+                    for (Column column : columns) {
+                        if (model.containsKey(id) && columns.indexOf(column) != changed) {
+                            row.copyValue(model.get(id), column.id());
+                        }
+                    }
+                    store.put(row);
+                    model.put(id, row);
                 }
                 default -> {
                     store.put(row);

@@ -2,6 +2,7 @@ package io.grape.vectors;
 
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Row;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +50,12 @@ final class TestVectors {
 
     static void put(PointStore store, long id, long version, float... vector) {
         store.upsert(0, id, version, buffer(vector), 0, NO_PAYLOAD, 0, 0);
+    }
+
+    /** Like {@link #put}, but replaces the point's row even if the vector is unchanged. */
+    static void replaceRow(PointStore store, long id, long version, float... vector) {
+        store.append(new Row().reset(0, id, version).putDense(store.columns().getFirst(), vector));
+        store.publish();
     }
 
     /** Computes the float64 reference value of {@link Searcher#score}. */

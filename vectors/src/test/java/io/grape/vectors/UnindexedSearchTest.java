@@ -144,7 +144,7 @@ class UnindexedSearchTest {
             Arrays.setAll(vectors, id -> clustered(random, dimension));
             for (int row = 0; row < 80 * vectors.length; row++) {
                 int id = row % vectors.length;
-                put(store, INDEXED_ROWS + id, row, vectors[id]);
+                TestVectors.replaceRow(store, INDEXED_ROWS + id, row, vectors[id]);
                 if (id == 0) {
                     // Quantize the rows before they are overwritten.
                     indexer.buildWork(0);

@@ -143,6 +143,9 @@ public class GraphBenchmark {
     @Benchmark
     public long add() {
         lastWrittenId = (lastWrittenId + 1) % points;
+        // An unchanged vector would not be written again.
+        int offset = lastWrittenId * dimension * Float.BYTES;
+        vectors.putFloat(offset, -vectors.getFloat(offset));
         add(lastWrittenId);
         return lastWrittenId;
     }

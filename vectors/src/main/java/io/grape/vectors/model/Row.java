@@ -247,6 +247,15 @@ public final class Row {
         return slotOf(columnId) >= 0;
     }
 
+    /** Returns whether this row and another have equal bytes in a column in which both have a value. */
+    @HotPath
+    public boolean hasSameValue(Row other, int columnId) {
+        int start = offset(columnId);
+        int otherStart = other.offset(columnId);
+        return Arrays.equals(
+                bytes, start, start + length(columnId), other.bytes, otherStart, otherStart + other.length(columnId));
+    }
+
     /** Returns the buffer that holds the values; see {@link #offset}. Must not be modified. */
     @HotPath
     public DirectBuffer buffer() {

@@ -51,6 +51,7 @@ public final class RowTable implements AutoCloseable {
     private final StoreManifest.Sizes sizes;
     private final long oldestSequence;
     private final Arena arena = Arena.ofShared();
+    private final Row comparedRow = new Row();
 
     /** Per row, the sequence number of its deletion, or 0. */
     private final NativeArray deletedAt = new NativeArray(arena, Long.BYTES);
@@ -284,6 +285,48 @@ public final class RowTable implements AutoCloseable {
         return true;
     }
 
+    /**
+     * Returns whether a row has exactly the vectors of {@code other}, a row of the same point. Values are read only if
+     * their checksums are equal. Writer thread only.
+     */
+    @HotPath
+    public boolean hasSameVectors(int row, Row other) {
+        try {
+            for (StoredColumn column : files.columns()) {
+                if (!hasSameVector(row, column, other)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (VectorsException damaged) {
+            // Overwriting is how a damaged vector is repaired, so it must succeed. The scrub reports the old row.
+            return false;
+        }
+    }
+
+    @HotPath
+    private boolean hasSameVector(int row, StoredColumn column, Row other) {
+        DenseVectors dense = column.dense();
+        long blob = dense == null ? findBlob(rows.verify(row), column.id()) : BlobLog.NONE;
+        boolean isStored = dense == null ? blob != BlobLog.NONE : dense.has(row);
+        if (!isStored || !other.has(column.id())) {
+            return isStored == other.has(column.id());
+        }
+        if (other.checksum(column.id()) != (dense == null ? blobs.checksum(blob) : dense.checksum(row))) {
+            return false;
+        }
+        comparedRow.reset(other.idHigh(), other.idLow(), other.version());
+        if (dense == null) {
+            blobs.read(blob, comparedRow);
+        } else {
+            dense.flush();
+            dense.read(row, comparedRow);
+        }
+        boolean isSame = comparedRow.hasSameValue(other, column.id());
+        comparedRow.reset(0, 0, 0); // Releases the buffer of a large value.
+        return isSame;
+    }
+
     @HotPath
     private long findBlob(long record, int columnId) {
         return blobs.find(field(record, BLOB_START), field(record, BLOB_END), columnId);
@@ -485,18 +528,14 @@ public final class RowTable implements AutoCloseable {
      */
     @HotPath
     public long newFileBytes(long points, long blobBytes) {
-        long bytes = rows.array().newFileBytes(points);
+        long bytes = rows.array().newFileBytes(points) + revisions.array().newFileBytes(points);
         long blobCount = points;
         for (StoredColumn column : files.columns()) {
             DenseVectors dense = column.dense();
             bytes += dense == null ? 0 : dense.newFileBytes(points);
             blobCount += dense == null ? points : 0;
         }
-        return blobBytes == 0
-                ? bytes
-                : bytes
-                        + revisions.array().newFileBytes(points)
-                        + blobs.newFileBytes(blobBytes + blobCount * BlobLog.MAX_OVERHEAD_BYTES);
+        return blobBytes == 0 ? bytes : bytes + blobs.newFileBytes(blobBytes + blobCount * BlobLog.MAX_OVERHEAD_BYTES);
     }
 
     /** Returns the space that derived data must leave for the next file of each kind. Thread-safe. */

@@ -66,7 +66,7 @@ class CompactionSchedulerTest {
         machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         original = store();
         for (int version = 1; version <= WRITES; version++) {
-            original.points().upsert(0, version % POINTS, version, vector, 0, vector, 0, 0);
+            original.points().upsert(0, version % POINTS, version, newVector(), 0, vector, 0, 0);
         }
         nowNs = System.nanoTime();
         compactions = new CompactionScheduler(
@@ -203,7 +203,7 @@ class CompactionSchedulerTest {
         closer.remove().run();
         MappedStore busy = store();
         for (int cycle = 1; cycle <= 30 * CYCLES_PER_SECOND; cycle++) {
-            busy.points().upsert(0, cycle % POINTS, WRITES + cycle, vector, 0, vector, 0, 0);
+            busy.points().upsert(0, cycle % POINTS, WRITES + cycle, newVector(), 0, vector, 0, 0);
             runCycles(1);
         }
         assertThat(store()).isSameAs(busy);
@@ -213,13 +213,18 @@ class CompactionSchedulerTest {
         assertThat(store().points().rowCount()).isEqualTo(POINTS);
     }
 
+    private UnsafeBuffer newVector() {
+        vector.putFloat(0, vector.getFloat(0) + 1);
+        return vector;
+    }
+
     private MappedStore compactAndOverwrite(int payloadBytes) {
         runCycles(CYCLES_PER_SECOND);
         closer.remove().run();
         MappedStore compacted = store();
         UnsafeBuffer payload = new UnsafeBuffer(new byte[payloadBytes]);
         for (int version = WRITES + 1; version <= 2 * WRITES; version++) {
-            compacted.points().upsert(0, version % POINTS, version, vector, 0, payload, 0, payloadBytes);
+            compacted.points().upsert(0, version % POINTS, version, newVector(), 0, payload, 0, payloadBytes);
         }
         return compacted;
     }

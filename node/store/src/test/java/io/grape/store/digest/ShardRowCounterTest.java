@@ -98,7 +98,7 @@ class ShardRowCounterTest {
     }
 
     private void upsert(int collection, long id, boolean isNew) {
-        requests.upsert(9, ++sequence, sequence - 1, collection, id, false, new float[] {id, 1});
+        requests.upsert(9, ++sequence, sequence - 1, collection, id, false, new float[] {id, sequence});
         apply(requests.buffer(), requests.length());
         live[shard(collection, id)] += isNew ? 1 : 0;
         deleted[shard(collection, id)] += isNew ? 0 : 1;
@@ -216,7 +216,7 @@ class ShardRowCounterTest {
                 1L << 30)));
         UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
         vector.putFloat(0, 5, ByteOrder.LITTLE_ENDIAN);
-        vector.putFloat(Float.BYTES, 1, ByteOrder.LITTLE_ENDIAN);
+        vector.putFloat(Float.BYTES, sequence, ByteOrder.LITTLE_ENDIAN);
         compacted.points().upsert(0, 5, index, vector, 0, vector, 0, 0);
         Collection points = Objects.requireNonNull(machine.catalog().byId(1));
         assertThat(compacted.stateHash()).isEqualTo(points.store().stateHash());
