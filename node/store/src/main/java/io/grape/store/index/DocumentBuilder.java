@@ -83,6 +83,11 @@ final class DocumentBuilder {
         this.layoutHash = StringHelper.murmurhash3_x64_128(new BytesRef(definition))[0];
     }
 
+    /** Returns a hash of the document format and the layout. */
+    long layoutHash() {
+        return layoutHash;
+    }
+
     /** Returns a hash of everything that a row's document depends on: the format, the layout and the row. */
     long fingerprint(StoreView view, int row) {
         view.read(row, Row.PAYLOAD, stored);

@@ -38,6 +38,7 @@ final class IndexTask implements Runnable {
 
     private final Path directory;
     private final PointStore store;
+    private final StoreState openedState;
     private final Consumer<VectorsException> onCorruption;
     private final ObjLongConsumer<Runnable> scheduler;
     private final NanoClock clock;
@@ -70,6 +71,7 @@ final class IndexTask implements Runnable {
             NanoClock clock) {
         this.directory = directory;
         this.store = store;
+        this.openedState = StoreState.of(store);
         this.onCorruption = onCorruption;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -158,7 +160,8 @@ final class IndexTask implements Runnable {
         try (StoreView view = store.newView()) {
             view.begin();
             if (opening) {
-                index.recover(view, () -> closed);
+                index.recover(view, openedState, () -> closed);
+                LOG.debug("Payload index opened: directory={} rowsRead={}", directory, index.rowsRead());
             }
             searched = false;
             lastBatchNs = clock.nanoTime();
@@ -168,6 +171,11 @@ final class IndexTask implements Runnable {
         if (!closed) {
             publish(new Published(index.snapshot(), target, index.backlog()));
         }
+    }
+
+    /** Returns the number of rows that indexing has read since the files were opened. */
+    synchronized long rowsRead() {
+        return index == null ? 0 : index.rowsRead();
     }
 
     boolean exists() {
@@ -188,8 +196,11 @@ final class IndexTask implements Runnable {
         closed = true;
         synchronized (this) {
             try {
-                if (save && index != null) {
-                    index.commit();
+                // Without a snapshot, recovery may have been cancelled before it had checked every document.
+                if (save && index != null && published != null) {
+                    try (StoreView view = store.newView()) {
+                        index.commitAtShutdown(view.begin(), StoreState.of(store));
+                    }
                 }
             } catch (IOException | RuntimeException ex) {
                 LOG.warn(

@@ -43,6 +43,9 @@ final class LuceneIndex implements Closeable {
 
     private static final int MAX_ROWS_PER_DELETE = 1 << 16;
 
+    /** The key of the {@link #shutdownMarker} in the user data of a commit. */
+    private static final String SHUTDOWN_KEY = "clean-shutdown";
+
     /** Would print Lucene's choice of SIMD code to standard error. The reference keeps the level from being lost. */
     private static final Logger SIMD_LOG = Logger.getLogger("org.apache.lucene.internal.vectorization");
 
@@ -63,6 +66,7 @@ final class LuceneIndex implements Closeable {
     private IndexLayout layout;
     private IndexLayout usable;
     private long sequence;
+    private long rowsRead;
 
     private LuceneIndex(IndexWriter writer, IndexLayout layout) {
         this.writer = writer;
@@ -90,8 +94,12 @@ final class LuceneIndex implements Closeable {
     /**
      * Keeps the documents that match their rows, and schedules all other rows for indexing. Comparing contents instead
      * of sequence numbers is correct whether the store is ahead of the index, was rolled back, or has another history.
+     * No row is read if the store was opened in the state that {@link #commitAtShutdown} recorded.
+     *
+     * @param opened the state in which the store was opened; the view may be later
      */
-    void recover(StoreView view, BooleanSupplier cancelled) throws IOException {
+    void recover(StoreView view, StoreState opened, BooleanSupplier cancelled) throws IOException {
+        boolean isClean = wasShutDownIn(opened);
         DocumentBuilder documents = new DocumentBuilder(layout);
         RoaringBitmap invalid = new RoaringBitmap();
         try (DirectoryReader reader = DirectoryReader.open(writer)) {
@@ -101,8 +109,11 @@ final class LuceneIndex implements Closeable {
                 while (fingerprints.nextDoc() != DocIdSetIterator.NO_MORE_DOCS && !cancelled.getAsBoolean()) {
                     int row = lookup.row(fingerprints.docID());
                     if (row != StoreView.NO_ROW) {
-                        boolean valid =
-                                view.isLive(row) && documents.hasFingerprint(view, row, fingerprints.longValue());
+                        boolean valid = isClean;
+                        if (!isClean && view.isLive(row)) {
+                            valid = documents.hasFingerprint(view, row, fingerprints.longValue());
+                            rowsRead++;
+                        }
                         (valid ? indexed : invalid).add(row);
                     }
                 }
@@ -111,7 +122,30 @@ final class LuceneIndex implements Closeable {
         delete(invalid);
         pending.add(0L, view.rowCount());
         pending.andNot(indexed);
-        sequence = view.sequence();
+        sequence = isClean ? opened.sequence() : view.sequence();
+    }
+
+    private boolean wasShutDownIn(StoreState state) throws IOException {
+        if (!DirectoryReader.indexExists(writer.getDirectory())) {
+            return false;
+        }
+        SegmentInfos commit = SegmentInfos.readLatestCommit(writer.getDirectory());
+        return shutdownMarker(commit.getGeneration(), state)
+                .equals(commit.getUserData().get(SHUTDOWN_KEY));
+    }
+
+    /**
+     * Returns the text that certifies the documents of one commit. It includes the commit's generation because Lucene
+     * copies user data to all later commits, including those of a release that does not know the marker.
+     */
+    private String shutdownMarker(long generation, StoreState state) {
+        return generation + " " + new DocumentBuilder(layout).layoutHash() + " " + state.sequence() + " "
+                + state.rowCount() + " " + state.stateHash();
+    }
+
+    /** Returns the number of rows that were read to check or build documents since the files were opened. */
+    long rowsRead() {
+        return rowsRead;
     }
 
     /** Returns the number of rows that are known to need a new document. */
@@ -151,6 +185,7 @@ final class LuceneIndex implements Closeable {
                     damaged.add(row);
                 }
                 added++;
+                rowsRead++;
             }
         }
         pending.remove(0L, row + 1L);
@@ -193,6 +228,22 @@ final class LuceneIndex implements Closeable {
         if (writer.hasUncommittedChanges()) {
             writer.commit();
         }
+    }
+
+    /**
+     * Deletes the documents of changed rows and commits, recording that all others match the store. Requires a
+     * completed {@link #recover}.
+     *
+     * @param view the store in its final {@code state}
+     */
+    void commitAtShutdown(StoreView view, StoreState state) throws IOException {
+        update(view, 0, () -> true);
+        if (outdated.isEmpty() && (writer.hasUncommittedChanges() || !wasShutDownIn(state))) {
+            long generation = Math.max(0, SegmentInfos.getLastCommitGeneration(writer.getDirectory())) + 1;
+            writer.setLiveCommitData(
+                    Map.of(SHUTDOWN_KEY, shutdownMarker(generation, state)).entrySet());
+        }
+        commit();
     }
 
     /** Returns the names of the files of the last commit, which are immutable. */

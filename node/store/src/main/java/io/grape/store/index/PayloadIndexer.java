@@ -32,7 +32,7 @@ public final class PayloadIndexer implements AutoCloseable {
     }
 
     /**
-     * Returns the index of a store, without doing any I/O.
+     * Returns the index of a store, without doing any I/O. Call it before the store is written.
      *
      * @param onCorruption called on the indexing thread if the store's rows are corrupt; indexing then stops
      */

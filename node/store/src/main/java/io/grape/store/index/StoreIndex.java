@@ -55,7 +55,7 @@ public final class StoreIndex {
         }
     }
 
-    /** Waits for the running batch, saves the index and closes its files. Call before the store is closed. */
+    /** Waits for the running batch, saves the index and closes its files. Call after the last write, before the store is closed. */
     public void close() {
         if (task != null) {
             task.close(true);

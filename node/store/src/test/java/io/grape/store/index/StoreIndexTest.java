@@ -72,6 +72,59 @@ class StoreIndexTest {
         assertAnswers();
     }
 
+    @Test
+    void cleanRestartReadsNoPayload() {
+        fixture.task.run();
+        for (int restart = 0; restart < 2; restart++) {
+            restartCleanly();
+            fixture.task.run();
+            assertThat(fixture.task.rowsRead()).isZero();
+            assertIndexed();
+            assertAnswers();
+        }
+    }
+
+    @Test
+    void cleanRestartReadsOnlyTheRowsThatChangedJustBeforeAndAfterIt() {
+        fixture.store.setPayload(IndexFixture.row(1001, "{}"));
+        fixture.store.setPayload(IndexFixture.row(1005, "{}"));
+        fixture.store.publish();
+        fixture.task.run();
+        append(1001, 1002);
+        restartCleanly();
+        append(1005, 1006);
+        fixture.task.run();
+        assertThat(fixture.task.rowsRead()).isEqualTo(2);
+        assertIndexed();
+        assertAnswers();
+    }
+
+    @Test
+    void crashBackToTheStateOfACleanShutdownChecksEveryDocument() {
+        fixture.task.run();
+        restartCleanly();
+        fixture.store.setPayload(IndexFixture.row(1001, "{}"));
+        fixture.store.publish();
+        commitIndexAndCrash();
+        fixture.open();
+        fixture.task.run();
+        assertThat(fixture.task.rowsRead()).isEqualTo(POINTS + 1);
+        assertIndexed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000})
+    void cleanRestartCompletesASchemaChange(int replacedDocuments) throws IOException {
+        fixture.task.run();
+        fixture.define(fixture.schema.withIndex("n", IndexType.FLOAT));
+        if (replacedDocuments > 0) {
+            fixture.task.indexBatch(replacedDocuments);
+        }
+        restartCleanly();
+        fixture.task.run();
+        assertIndexed();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void damagedIndexGivesRightAnswersAndIsRebuilt(boolean restart) throws IOException {
@@ -117,8 +170,7 @@ class StoreIndexTest {
     @Test
     void toleratedDamageIsLeftOutOfTheIndexAndFailsFilters() throws IOException {
         fixture.store.checkpoint(0);
-        fixture.task.run();
-        fixture.close();
+        commitIndexAndCrash();
         try (var file = new RandomAccessFile(
                 fixture.store.directory().resolve("payload-0").toFile(), "rw")) {
             file.seek(10_000);
@@ -212,6 +264,19 @@ class StoreIndexTest {
                         .toArray())
                 .isEqualTo(
                         IntStream.range(1000, 200_000).filter(n -> n % 4 == 1).toArray());
+    }
+
+    private void restartCleanly() {
+        fixture.store.checkpoint(0);
+        fixture.close();
+        fixture.open();
+    }
+
+    private void commitIndexAndCrash() {
+        fixture.nowNs += TimeUnit.MINUTES.toNanos(1);
+        fixture.task.run();
+        fixture.index.discard();
+        fixture.store.close();
     }
 
     private void append(int from, int to) {
