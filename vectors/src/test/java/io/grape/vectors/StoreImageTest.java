@@ -37,7 +37,7 @@ class StoreImageTest {
         UnsafeBuffer payload = new UnsafeBuffer(new byte[40]);
         for (int i = from; i < to; i++) {
             payload.setMemory(0, 40, (byte) i);
-            store.upsert(0, i, i + 1, buffer(i, 1, 2), 0, payload, 0, i % 40);
+            store.upsert(0, i, i + 1, buffer(i, from, to), 0, payload, 0, i % 40);
         }
     }
 
@@ -220,8 +220,7 @@ class StoreImageTest {
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 500);
             StoreManifest first = store.captureManifest(1);
-            store.remove(0, 0);
-            fill(store, 500, 510);
+            fill(store, 0, 10);
             StoreManifest second = store.captureManifest(2);
             StoreImage image = new StoreImage(config.directory(), second);
             AtomicInteger chunks = new AtomicInteger();
