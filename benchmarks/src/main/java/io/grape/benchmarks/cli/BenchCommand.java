@@ -11,6 +11,7 @@ import io.grape.benchmarks.scaleout.ScaleOutBenchmark;
 import io.grape.benchmarks.snapshotinstall.SnapshotInstallBenchmark;
 import io.grape.benchmarks.soak.SoakBenchmark;
 import io.grape.benchmarks.stores.StoresBenchmark;
+import io.grape.benchmarks.streaming.StreamingBenchmark;
 import io.grape.benchmarks.system.IsolationBenchmark;
 import io.grape.benchmarks.system.SystemBenchmark;
 import io.grape.benchmarks.vectors.VectorsBenchmark;
@@ -35,10 +36,10 @@ import picocli.CommandLine.Command;
             MicroCommand.class,
             ReplicationBenchmark.class,
             ScaleOutBenchmark.class,
-            SearchUnderIngestCommand.class,
             SnapshotInstallBenchmark.class,
             SoakBenchmark.class,
             StoresBenchmark.class,
+            StreamingBenchmark.class,
             SystemBenchmark.class,
             VectorsBenchmark.class
         },

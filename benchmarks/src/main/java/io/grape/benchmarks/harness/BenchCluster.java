@@ -101,10 +101,7 @@ public final class BenchCluster implements AutoCloseable {
                 if (hasTls) {
                     processes.enableTls();
                 }
-                processes.startAll();
-                processes.awaitGateways(TIMEOUT);
-                Await.until(
-                        "readiness", TIMEOUT, () -> processes.nodeIds().stream().allMatch(cluster::isReady));
+                cluster.startNodes();
                 return cluster;
             } catch (IOException | RuntimeException e) {
                 cluster.close();
@@ -121,6 +118,22 @@ public final class BenchCluster implements AutoCloseable {
     /** Returns the builder of a cluster of the given size. */
     public static Builder ofNodes(int count) {
         return new Builder(count);
+    }
+
+    private void startNodes() throws IOException {
+        cluster.startAll();
+        cluster.awaitGateways(TIMEOUT);
+        Await.until("readiness", TIMEOUT, () -> cluster.nodeIds().stream().allMatch(this::isReady));
+    }
+
+    /** Stops all nodes cleanly, starts them again and waits until they are ready. */
+    public void restart() throws IOException {
+        for (int node : cluster.nodeIds()) {
+            if (cluster.stop(node, TIMEOUT) < 0) {
+                throw new IOException("node " + node + " did not stop within " + TIMEOUT.toSeconds() + " s");
+            }
+        }
+        startNodes();
     }
 
     /** Returns the node processes. */

@@ -25,7 +25,7 @@ public final class Load {
     private final long intervalNs;
 
     private final int window;
-    private final Request request;
+    private final TimedRequest request;
     private @Nullable Runnable poll;
     private long drainTimeoutNs = TimeUnit.MINUTES.toNanos(1);
     private long nextNumber;
@@ -37,7 +37,14 @@ public final class Load {
         CompletableFuture<?> send(long number);
     }
 
-    private Load(long intervalNs, int window, Request request) {
+    /** A {@link Request} that also records its own latency. */
+    @FunctionalInterface
+    public interface TimedRequest {
+        /** Sends the request that was scheduled for {@code dueNs}, on the scale of {@link System#nanoTime}. */
+        CompletableFuture<?> send(long number, long dueNs);
+    }
+
+    private Load(long intervalNs, int window, TimedRequest request) {
         this.intervalNs = intervalNs;
         this.window = window;
         this.request = request;
@@ -48,12 +55,17 @@ public final class Load {
      * each request's scheduled time, to avoid coordinated omission.
      */
     public static Load open(double perSecond, Request request) {
+        return openTimed(perSecond, (number, _) -> request.send(number));
+    }
+
+    /** Like {@link #open}, for requests that need their scheduled time. */
+    public static Load openTimed(double perSecond, TimedRequest request) {
         return new Load(Math.round(1e9 / perSecond), Integer.MAX_VALUE, request);
     }
 
     /** Returns a closed loop, which keeps {@code window} requests in flight. Its tail latencies omit queueing. */
     public static Load closed(int window, Request request) {
-        return new Load(0, window, request);
+        return new Load(0, window, (number, _) -> request.send(number));
     }
 
     /** Returns a closed loop of blocking calls, one at a time, whose latency includes no thread hand-off of its own. */
@@ -148,7 +160,8 @@ public final class Load {
             sent++;
             inFlight.incrementAndGet();
             try {
-                var _ = request.send(nextNumber++).whenComplete((_, failure) -> complete(dueNs, failure));
+                var _ = request.send(nextNumber++, startNs + dueNs)
+                        .whenComplete((_, failure) -> complete(dueNs, failure));
             } catch (RuntimeException e) {
                 complete(dueNs, e);
             }

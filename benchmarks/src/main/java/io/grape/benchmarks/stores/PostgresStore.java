@@ -22,18 +22,21 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** PostgreSQL with pgvector. The HNSW index is created after the initial load, as the pgvector documentation recommends. */
-final class PostgresStore implements VectorStore, VectorStore.Api {
+/** PostgreSQL with pgvector. By default, the HNSW index is created after the initial load, as pgvector recommends. */
+final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStore {
     private static final String UPSERT = "INSERT INTO points VALUES (?, ?, ?::jsonb) ON CONFLICT (id)"
             + " DO UPDATE SET embedding = EXCLUDED.embedding, payload = EXCLUDED.payload";
 
     private final Subprocess server;
     private final ConnectionPool<Connection> connections;
     private final boolean isAngular;
+    private final Path data;
+    private String indexing = "built after the initial load";
 
-    private PostgresStore(Subprocess server, int port, boolean isAngular) {
+    private PostgresStore(Subprocess server, int port, boolean isAngular, Path data) {
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=grape&reWriteBatchedInserts=true";
         this.server = server;
+        this.data = data;
         this.isAngular = isAngular;
         this.connections = new ConnectionPool<>(() -> {
             Connection connection = DriverManager.getConnection(url);
@@ -43,7 +46,7 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
     }
 
     /** Starts {@code postgres} in an empty directory. Returns null if the installation lacks pgvector. */
-    static @Nullable VectorStore start(Path program, Path home, VectorSet set) throws IOException {
+    static @Nullable PostgresStore start(Path program, Path home, VectorSet set) throws IOException {
         Path data = Files.createDirectory(home.resolve("data"));
         Subprocess.run(command(program.resolveSibling("initdb"), data, "-U", "grape", "-A", "trust", "--no-locale"));
         int port = FreePorts.find(1).getFirst();
@@ -57,7 +60,7 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
                 """.formatted(port), StandardOpenOption.APPEND);
         Subprocess server = Subprocess.start(List.of(command(program, data)), home.resolve("postgres.log"));
         PostgresStore store =
-                new PostgresStore(server.awaitOutput("ready to accept connections"), port, set.isAngular());
+                new PostgresStore(server.awaitOutput("ready to accept connections"), port, set.isAngular(), data);
         if (store.execute("SELECT name FROM pg_available_extensions WHERE name = 'vector'")
                 .isEmpty()) {
             store.close();
@@ -70,14 +73,20 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
         return store;
     }
 
-    /** PostgreSQL refuses to run as root, in which case the directory and the process are given to {@code nobody}. */
+    /** Creates the index before any point is written, and returns this store. */
+    PostgresStore indexIncrementally() {
+        createIndex();
+        // Otherwise a plan that was cached for the small table would keep scanning it.
+        execute("ALTER ROLE grape SET enable_seqscan = off");
+        // Otherwise deleted rows use up the candidate list until the next vacuum.
+        execute("ALTER ROLE grape SET hnsw.iterative_scan = strict_order");
+        setEf(Peers.DEFAULT_EF);
+        indexing = "created before the load, iterative scans, default autovacuum";
+        return this;
+    }
+
     private static String[] command(Path program, Path data, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        if ("root".equals(System.getProperty("user.name"))) {
-            Subprocess.run("chown", "nobody", data.toString());
-            command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
-        }
-        command.addAll(List.of(program.toString(), "-D", data.toString()));
+        List<String> command = new ArrayList<>(Peers.unprivileged(data, program.toString(), "-D", data.toString()));
         command.addAll(List.of(arguments));
         return command.toArray(String[]::new);
     }
@@ -97,8 +106,8 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
     public String settings() {
         return "PostgreSQL " + execute("SHOW server_version") + ", pgvector "
                 + execute("SELECT extversion FROM pg_extension WHERE extname = 'vector'")
-                + ", fsync and synchronous_commit on, shared_buffers 2 GB, HNSW m 16, ef_construction 64,"
-                + " built after the initial load, one statement per batch";
+                + "; durability: fsync and synchronous_commit on; freshness: visible at commit;"
+                + " shared_buffers 2 GB, one transaction per batch, HNSW m 16, ef_construction 64, " + indexing;
     }
 
     @Override
@@ -109,9 +118,13 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
     @Override
     public double finishIndexing() {
         long startNs = System.nanoTime();
-        execute("CREATE INDEX ON points USING hnsw (embedding vector_" + (isAngular ? "cosine" : "l2") + "_ops)");
+        createIndex();
         execute("VACUUM ANALYZE points");
         return (System.nanoTime() - startNs) / 1e9;
+    }
+
+    private void createIndex() {
+        execute("CREATE INDEX ON points USING hnsw (embedding vector_" + (isAngular ? "cosine" : "l2") + "_ops)");
     }
 
     @Override
@@ -132,7 +145,9 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
                 for (Point point : points) {
                     upsert.setLong(1, point.id().number());
                     upsert.setObject(2, new PGvector(VectorStore.vectorOf(point)));
-                    upsert.setString(3, point.payload().toString());
+                    upsert.setString(
+                            3,
+                            point.payload().isEmpty() ? null : point.payload().toString());
                     upsert.addBatch();
                 }
                 return upsert.executeBatch();
@@ -141,17 +156,41 @@ final class PostgresStore implements VectorStore, VectorStore.Api {
     }
 
     @Override
+    public void delete(long[] ids) {
+        connections.call(connection -> {
+            try (PreparedStatement delete = connection.prepareStatement("DELETE FROM points WHERE id = ANY (?)")) {
+                delete.setObject(1, ids);
+                return delete.executeUpdate();
+            }
+        });
+    }
+
+    @Override
+    public List<Path> dataDirectories() {
+        return List.of(data);
+    }
+
+    @Override
     public int[] search(float[] query) {
+        return select("id, payload", query, row -> Points.checkedId(row.getLong(1), Payloads.parse(row.getString(2))));
+    }
+
+    @Override
+    public int[] nearestIds(float[] query) {
+        return select("id", query, row -> row.getInt(1));
+    }
+
+    private int[] select(String columns, float[] query, ConnectionPool.Call<ResultSet, Integer> idOf) {
         // The driver caches the prepared statement for each connection.
-        String sql = "SELECT id, payload FROM points ORDER BY embedding " + (isAngular ? "<=>" : "<->") + " ? LIMIT "
-                + Points.K;
+        String sql = "SELECT " + columns + " FROM points ORDER BY embedding " + (isAngular ? "<=>" : "<->")
+                + " ? LIMIT " + Points.K;
         return connections.call(connection -> {
             try (PreparedStatement search = connection.prepareStatement(sql)) {
                 search.setObject(1, new PGvector(query));
                 IntStream.Builder ids = IntStream.builder();
                 ResultSet rows = search.executeQuery();
                 while (rows.next()) {
-                    ids.add(Points.checkedId(rows.getLong(1), Payloads.parse(rows.getString(2))));
+                    ids.add(idOf.apply(rows));
                 }
                 return ids.build().toArray();
             }

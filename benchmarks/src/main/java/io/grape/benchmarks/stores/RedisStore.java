@@ -18,21 +18,23 @@ import redis.clients.jedis.params.VAddParams;
 import redis.clients.jedis.params.VSimParams;
 
 /** Redis with a vector set, whose attributes hold the payloads. Supports only cosine distance. */
-final class RedisStore implements VectorStore, VectorStore.Api {
+final class RedisStore implements VectorStore, VectorStore.Api, StreamingStore {
     private static final String KEY = "points";
     private static final int TIMEOUT_MS = 600_000;
 
     private final Subprocess server;
     private final ConnectionPool<Jedis> connections;
-    private int ef;
+    private final Path home;
+    private int ef = Peers.DEFAULT_EF;
 
-    private RedisStore(Subprocess server, int port) {
+    private RedisStore(Subprocess server, int port, Path home) {
+        this.home = home;
         this.server = server;
         this.connections = new ConnectionPool<>(() -> new Jedis("127.0.0.1", port, TIMEOUT_MS));
     }
 
     /** Starts {@code redis-server}, 8.2 or later, in an empty directory. */
-    static VectorStore start(Path program, Path home) throws IOException {
+    static RedisStore start(Path program, Path home) throws IOException {
         int port = FreePorts.find(1).getFirst();
         Path config = Files.writeString(home.resolve("redis.conf"), """
                 bind 127.0.0.1
@@ -43,13 +45,14 @@ final class RedisStore implements VectorStore, VectorStore.Api {
                 appendfsync always
                 """.formatted(port, home));
         Subprocess server = Subprocess.start(List.of(program.toString(), config.toString()), home.resolve("redis.log"));
-        return new RedisStore(server.awaitOutput("Ready to accept connections"), port);
+        return new RedisStore(server.awaitOutput("Ready to accept connections"), port, home);
     }
 
     @Override
     public String settings() {
         String version = connections.call(Jedis::info).replaceAll("(?s).*redis_version:(\\S+).*", "$1");
-        return "Redis " + version + ", appendfsync always, default index (int8, M 16, EF 200), one pipeline per batch";
+        return "Redis " + version + "; durability: appendfsync always; freshness: indexed before the response;"
+                + " default index (int8, M 16, EF 200), one pipeline per batch";
     }
 
     @Override
@@ -79,8 +82,10 @@ final class RedisStore implements VectorStore, VectorStore.Api {
             List<Response<Boolean>> replies = new ArrayList<>();
             try (Pipeline pipeline = jedis.pipelined()) {
                 for (Point point : points) {
-                    VAddParams payload =
-                            new VAddParams().setAttr(point.payload().toString());
+                    VAddParams payload = new VAddParams();
+                    if (!point.payload().isEmpty()) {
+                        payload.setAttr(point.payload().toString());
+                    }
                     replies.add(pipeline.vadd(
                             KEY, VectorStore.vectorOf(point), point.id().toString(), payload));
                 }
@@ -97,6 +102,32 @@ final class RedisStore implements VectorStore, VectorStore.Api {
                         Long.parseLong(hit.getKey()),
                         Payloads.parse(hit.getValue().getAttributes())))
                 .toArray();
+    }
+
+    @Override
+    public void delete(long[] ids) {
+        connections.call(jedis -> {
+            List<Response<Boolean>> replies = new ArrayList<>();
+            try (Pipeline pipeline = jedis.pipelined()) {
+                for (long id : ids) {
+                    replies.add(pipeline.vrem(KEY, Long.toString(id)));
+                }
+            }
+            return replies.stream().map(Response::get).toList();
+        });
+    }
+
+    @Override
+    public int[] nearestIds(float[] query) {
+        VSimParams options = new VSimParams().count(Points.K).ef(ef);
+        return connections.call(jedis -> jedis.vsim(KEY, query, options)).stream()
+                .mapToInt(Integer::parseInt)
+                .toArray();
+    }
+
+    @Override
+    public List<Path> dataDirectories() {
+        return List.of(home.resolve("appendonlydir"));
     }
 
     @Override

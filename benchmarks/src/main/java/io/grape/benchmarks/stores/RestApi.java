@@ -2,17 +2,11 @@ package io.grape.benchmarks.stores;
 
 import io.grape.benchmarks.harness.Points;
 import io.grape.model.Point;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Calls Grape's REST API over the persistent connections of the JDK's pool. */
+/** Calls Grape's REST API. */
 record RestApi(String url) implements VectorStore.Api {
     @Override
     public void upsert(List<Point> points) {
@@ -23,6 +17,9 @@ record RestApi(String url) implements VectorStore.Api {
     }
 
     private static Map<String, Object> json(Point point) {
+        if (point.payload().isEmpty()) {
+            return Map.of("id", point.id().number(), "vector", VectorStore.vectorOf(point));
+        }
         return Map.of("id", point.id().number(), "vector", VectorStore.vectorOf(point), "payload", point.payload());
     }
 
@@ -35,19 +32,12 @@ record RestApi(String url) implements VectorStore.Api {
                 .toArray();
     }
 
-    private JsonNode call(String method, String suffix, Map<String, ?> body) {
-        URI uri = URI.create(url + "/collections/" + GrapeStore.COLLECTION + "/points" + suffix);
-        try {
-            HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-            connection.setRequestMethod(method);
-            connection.setRequestProperty("Content-Type", "application/json");
-            connection.setDoOutput(true);
-            JsonMapper.shared().writeValue(connection.getOutputStream(), body);
-            try (InputStream response = connection.getInputStream()) {
-                return JsonMapper.shared().readTree(response.readAllBytes()).required("result");
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Sends a request to a path below the collection's points, and returns its result. */
+    JsonNode call(String method, String suffix, Map<String, ?> body) {
+        return JsonHttp.call(method, collectionUrl() + "/points" + suffix, body).required("result");
+    }
+
+    String collectionUrl() {
+        return url + "/collections/" + GrapeStore.COLLECTION;
     }
 }

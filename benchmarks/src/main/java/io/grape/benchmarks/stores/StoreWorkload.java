@@ -15,22 +15,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntPredicate;
 
 /** The measurements of one store, each of which adds columns to the rows of its APIs. Not thread-safe. */
 final class StoreWorkload implements AutoCloseable {
     static final int IN_FLIGHT = 4;
-    static final int SEARCHES_PER_SECOND = 100;
-    static final int PACED_POINTS_PER_SECOND = 1_000;
 
     private static final int ROUNDS = 3;
-
-    /** The largest value that pgvector accepts. */
-    private static final int MAX_EF = 1_000;
-
-    /** If a stall occupies all of these threads, searches queue and the wait counts towards their latency. */
-    private final ExecutorService searchers = Executors.newFixedThreadPool(2 * IN_FLIGHT);
 
     private final ExecutorService writers = Executors.newFixedThreadPool(IN_FLIGHT);
     private final VectorStore store;
@@ -74,28 +64,13 @@ final class StoreWorkload implements AutoCloseable {
     /** Selects the {@code ef} for a recall, and records the recall that each API then reaches. */
     void tune(double targetRecall) {
         String first = names().getFirst();
-        int ef = smallestEf(candidate -> {
+        int ef = EfTuning.smallestEf(candidate -> {
             store.setEf(candidate);
             return corpus.recall(apis.get(first)::search) >= targetRecall;
         });
         store.setEf(ef);
         report.metadata(first, store.settings()).metadata(first + ", width", Integer.toString(ef));
         apis.forEach((name, api) -> report.row(name).higher("recall@10", 3, corpus.recall(api::search)));
-    }
-
-    /** Finds the smallest sufficient value to within 5% by geometric bisection, or the maximum if there is none. */
-    static int smallestEf(IntPredicate isSufficient) {
-        int low = Points.K;
-        int high = MAX_EF;
-        while (high > Math.max(low + 1, 1.05 * low)) {
-            int middle = (int) Math.round(Math.sqrt(low * high));
-            if (isSufficient.test(middle)) {
-                high = middle;
-            } else {
-                low = middle;
-            }
-        }
-        return high;
     }
 
     /** Warms up every API and then measures them in alternating rounds, so that none benefits from its position. */
@@ -140,33 +115,6 @@ final class StoreWorkload implements AutoCloseable {
                 .sum();
     }
 
-    /** Measures open-loop searches through the first API while new points are written at three rates. */
-    void measureDuringWrites(double seconds) {
-        Api api = apis.get(names().getFirst());
-        Load searches = Load.open(
-                SEARCHES_PER_SECOND, number -> CompletableFuture.runAsync(() -> search(api, number), searchers));
-        AtomicLong nextBatch = new AtomicLong(Math.ceilDiv(corpus.rowCount(), BenchCollection.BATCH_POINTS));
-        Load.Request insert = _ -> upsert(api, nextBatch.getAndIncrement(), Long.MAX_VALUE);
-
-        Outcome idle = searches.run(seconds);
-        var pacedWrites = Load.open((double) PACED_POINTS_PER_SECOND / BenchCollection.BATCH_POINTS, insert)
-                .start();
-        Outcome paced = searches.run(seconds);
-        pacedWrites.finish().requireSuccess();
-        var bulkWrites = Load.closed(IN_FLIGHT, insert).start();
-        Outcome bulk = searches.run(seconds);
-        double batchesPerSecond = bulkWrites.finish().requireSuccess().responsesPerSecond();
-        report.row(names().getFirst())
-                .lower("idle p50 ms", 2, idle.percentileMs(50))
-                .lower("idle p99 ms", 2, idle.percentileMs(99))
-                .lower("paced p99 ms", 2, paced.percentileMs(99))
-                .lower("paced / idle", 1, paced.percentileMs(99) / idle.percentileMs(99))
-                .lower("bulk p99 ms", 2, bulk.percentileMs(99))
-                .lower("bulk / idle", 1, bulk.percentileMs(99) / idle.percentileMs(99))
-                .higher("bulk points/s", 0, batchesPerSecond * BenchCollection.BATCH_POINTS)
-                .lower("not answered", 0, (double) (idle.failed() + paced.failed() + bulk.failed()));
-    }
-
     private void search(Api api, long number) {
         int hits = api.search(corpus.query(number)).length;
         if (hits != Points.K) {
@@ -176,7 +124,6 @@ final class StoreWorkload implements AutoCloseable {
 
     @Override
     public void close() {
-        searchers.close();
         writers.close();
     }
 }

@@ -10,13 +10,10 @@ import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.cli.OptionRules;
 import io.grape.testbed.process.Directories;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,17 +53,8 @@ public final class StoresBenchmark extends ClusterBenchmark {
     @Option(names = "--recall", description = "Recall to which the ef of every system is tuned.")
     private double targetRecall = 0.95;
 
-    @Option(
-            names = "--postgres",
-            paramLabel = "DIR",
-            description = "Directory of postgres and initdb, if not on the PATH.")
-    private @Nullable Path postgres;
-
-    @Option(
-            names = "--redis",
-            paramLabel = "DIR",
-            description = "Directory of redis-server 8.2 or later, if not on the PATH.")
-    private @Nullable Path redis;
+    @Mixin
+    private Peers peers;
 
     @Option(names = "--no-peers", description = "Benchmark Grape only.")
     private boolean noPeers;
@@ -107,12 +95,11 @@ public final class StoresBenchmark extends ClusterBenchmark {
                 .metadata(
                         "writes",
                         "batches of " + BenchCollection.BATCH_POINTS + " with payloads, " + StoreWorkload.IN_FLIGHT
-                                + " in flight; paced: " + StoreWorkload.PACED_POINTS_PER_SECOND + " points per second")
+                                + " in flight")
                 .metadata(
                         "searches",
                         "k 10 with payloads; p50 us and server CPU one at a time; searches/s with "
-                                + StoreWorkload.IN_FLIGHT + " in flight; idle, paced and bulk at "
-                                + StoreWorkload.SEARCHES_PER_SECOND + " per second")
+                                + StoreWorkload.IN_FLIGHT + " in flight")
                 .metadata("width", "smallest ef that reaches recall " + targetRecall);
         for (Target target : noPeers ? List.of(Target.GRAPE, Target.CLUSTER) : targets) {
             progress("Measuring %s", target);
@@ -120,15 +107,8 @@ public final class StoresBenchmark extends ClusterBenchmark {
             switch (target) {
                 case GRAPE -> measureGrape(1, directory);
                 case CLUSTER -> measureGrape(3, directory);
-                case REDIS -> {
-                    Path program = findProgram("redis-server", redis);
-                    measurePeer(
-                            target, program == null || !set.isAngular() ? null : RedisStore.start(program, directory));
-                }
-                case POSTGRES -> {
-                    Path program = findProgram("postgres", postgres);
-                    measurePeer(target, program == null ? null : PostgresStore.start(program, directory, set));
-                }
+                case REDIS -> measurePeer(target, peers.redis(directory, set));
+                case POSTGRES -> measurePeer(target, peers.postgres(directory, set));
             }
         }
         publish(report, "stores");
@@ -187,17 +167,5 @@ public final class StoresBenchmark extends ClusterBenchmark {
         progress("Searching");
         workload.tune(targetRecall);
         workload.measureSearches(warmUp, seconds);
-        workload.measureDuringWrites(seconds);
-    }
-
-    private static @Nullable Path findProgram(String name, @Nullable Path directory) {
-        if (directory != null) {
-            return directory.resolve(name);
-        }
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .map(entry -> Path.of(entry, name))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElse(null);
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Compares Grape with PostgreSQL (pgvector) and Redis (vector sets). Each store is started locally, loaded, and then
- * searched with and without concurrent writes.
+ * searched. The streaming benchmark uses these stores and OpenSearch through {@code StreamingStore}.
  *
  * <p>The calling thread drives the benchmark. Worker threads make blocking calls, as most applications do.
  */

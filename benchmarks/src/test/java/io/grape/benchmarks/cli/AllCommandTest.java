@@ -24,7 +24,8 @@ class AllCommandTest {
 
     @Test
     void includesEveryBenchmark() {
-        assertThat(bench.getSubcommands().keySet())
+        assertThat(bench.getSubcommands().values())
+                .extracting(CommandLine::getCommandName)
                 .filteredOn(name -> !AllCommand.benchmarkNames().contains(name))
                 .containsExactlyInAnyOrder("all", "compare", "embed");
     }

@@ -15,6 +15,8 @@ class BenchOptionsTest {
             balance --quick --nodes 5     | --nodes has no effect with --quick
             --quick soak --minutes 5      | --minutes has no effect with --quick
             stores --no-peers --redis bin | --redis has no effect with --no-peers
+            streaming --rows 5            | --rows must be at least 100
+            search-under-ingest --rate 0  | --rate must be greater than 0
             embed --quick                 | --quick has no effect
             all --without sock            | unknown benchmark 'sock'
             """)

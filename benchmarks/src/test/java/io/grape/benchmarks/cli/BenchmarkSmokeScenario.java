@@ -77,10 +77,30 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
-    void searchUnderIngestWritesPoints() throws Exception {
-        CommandResult result = bench(C2_JVM_OPTIONS, "search-under-ingest --quick --work WORK");
+    void streamingKeepsRecallDuringOverwrites() throws Exception {
+        CommandResult result = bench("streaming --quick --systems grape --workloads overwrite --dir DIR --work WORK");
 
-        assertThat(result.tableValue("during ingest", "points/s")).isPositive();
+        for (String phase : List.of("whole run", "throughput", "after restart")) {
+            assertThat(result.tableValue("Grape, one node: " + phase, "recall@10"))
+                    .as(phase)
+                    .isGreaterThan(0.9);
+            assertThat(result.tableValue("Grape, one node: " + phase, "failed"))
+                    .as(phase)
+                    .isZero();
+        }
+        assertThat(result.tableValue("Grape, one node: overwrite", "CPU us/point"))
+                .isPositive();
+    }
+
+    @Test
+    void streamingKeepsRecallWhileClustersAreDeleted() throws Exception {
+        CommandResult result = bench("streaming --quick --systems cluster --workloads window --dir DIR --work WORK");
+
+        assertThat(result.tableValue("Grape, three nodes: whole run", "recall@10"))
+                .isGreaterThan(0.95);
+        assertThat(result.tableValue("Grape, three nodes: whole run", "failed")).isZero();
+        assertThat(result.tableValue("Grape, three nodes: whole run", "disk MiB"))
+                .isPositive();
     }
 
     @Test

@@ -71,10 +71,8 @@ final class HelpExamples {
             Map.entry("grape bench", List.of("grape bench all --quick", "grape bench vectors --svg charts")),
             Map.entry("grape bench micro", List.of("grape bench micro Router Codec --quick")),
             Map.entry(
-                    "grape bench search-under-ingest",
-                    List.of(
-                            "grape bench search-under-ingest --quick",
-                            "grape bench search-under-ingest --set minilm-384 --rate 5000")),
+                    "grape bench streaming",
+                    List.of("grape bench streaming --quick", "grape bench streaming --systems grape,redis")),
             Map.entry("grape bench filtered", List.of("grape bench filtered --set glove-100,minilm-384")),
             Map.entry("grape bench isolation", List.of("grape bench isolation --quick", "grape bench isolation")),
             Map.entry("grape bench compare", List.of("grape bench compare old.json new.json --fail-over 1.2")),

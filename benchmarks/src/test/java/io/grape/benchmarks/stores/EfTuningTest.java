@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class StoreWorkloadTest {
+class EfTuningTest {
     @ParameterizedTest
     @CsvSource({"1, 10, 11", "17, 17, 17", "100, 100, 105", "900, 900, 945", "5000, 1000, 1000"})
     void tuningFindsNearlyTheSmallestSufficientEf(int needed, int min, int max) {
-        assertThat(StoreWorkload.smallestEf(ef -> ef >= needed)).isBetween(min, max);
+        assertThat(EfTuning.smallestEf(ef -> ef >= needed)).isBetween(min, max);
     }
 }
