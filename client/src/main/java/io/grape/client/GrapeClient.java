@@ -58,6 +58,9 @@ import java.util.TreeMap;
  * few are free, even the asynchronous methods block, and throw {@code BACK_PRESSURE} after the request timeout. Use
  * {@link #callbacks} to avoid waiting for slots.
  *
+ * <p>If reads keep arriving faster than the cluster answers them, the excess fails early with {@code BACK_PRESSURE}.
+ * The client retries at most one such read for every ten that succeed. Writes are retried until their deadline.
+ *
  * <h2>Errors</h2>
  *
  * <p>Failures are reported as {@link GrapeException}, and {@link RetryAdvice#of} classifies their codes. Asynchronous

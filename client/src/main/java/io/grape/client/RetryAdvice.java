@@ -6,7 +6,8 @@ import io.grape.codecs.sbe.ErrorCode;
  * Classifies error codes by how a caller should respond to them.
  *
  * <p>The client already retries {@link #ANOTHER_NODE}, {@link #LATER} and {@link #SAME_SEQUENCE} errors until the
- * request's deadline, so applications mostly see timeouts and the other categories.
+ * request's deadline, so applications mostly see timeouts and the other categories. The exception is a read that
+ * overload has shed: it fails with {@code BACK_PRESSURE} once the retry budget is spent.
  */
 public enum RetryAdvice {
     /** Retry on another node, for example because leadership has changed or the node is shutting down. */

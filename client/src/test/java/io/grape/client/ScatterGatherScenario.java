@@ -327,6 +327,27 @@ class ScatterGatherScenario extends ClientFixture {
     }
 
     @Test
+    void busyClientWithholdsNewReadsOnceItsRetryBudgetIsSpent() {
+        AtomicInteger parts = new AtomicInteger();
+        cluster.script = (node, request) -> {
+            // The first parts stay in flight.
+            if (parts.incrementAndGet() > 20) {
+                node.reject(request, ErrorCode.BACK_PRESSURE, 100, -1);
+            }
+        };
+        try (GrapeClient client = connect(64)) {
+            CallbackClient callbacks = client.callbacks(Duration.ofMinutes(5));
+            RecordingCallback outcomes = new RecordingCallback();
+            Wait.until(
+                    "a read is refused although slots are free",
+                    () -> client.inFlight() < 50
+                            && !callbacks.search(WORDS, new float[2], 1, Consistency.LOCAL, outcomes));
+            Wait.until("a shed read has failed", () -> !outcomes.lines.isEmpty());
+            assertThat(outcomes.lines).allMatch(line -> line.startsWith("BACK_PRESSURE"));
+        }
+    }
+
+    @Test
     void readWithMoreGroupsThanSlotsIsSentInRounds() {
         cluster.script =
                 (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));

@@ -20,5 +20,8 @@ public final class MessageLimits {
     /** The maximum number of hits that one {@code SearchBatch} message may request. Clients split larger batches. */
     public static final int MAX_BATCH_HITS = 2 * MAX_K;
 
+    /** The least {@code retryAfterMs} with which {@code BACK_PRESSURE} means that an overloaded node has shed a read. */
+    public static final int SHED_RETRY_AFTER_MS = 100;
+
     private MessageLimits() {}
 }

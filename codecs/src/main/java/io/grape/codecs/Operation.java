@@ -493,6 +493,11 @@ public enum Operation {
         return routing;
     }
 
+    /** Returns whether overload may reject the operation: any read of points, except those of a backup. */
+    public boolean isSheddable() {
+        return kind == Kind.READ && routing.isSharded() && this != EXPORT_ROWS;
+    }
+
     /** Returns how the client combines the replies of several groups. */
     public Merge merge() {
         return merge;

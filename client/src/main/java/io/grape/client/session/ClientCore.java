@@ -3,6 +3,7 @@ package io.grape.client.session;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.platform.LoadShedder;
 import io.grape.shards.ShardTable;
 import io.grape.transport.driver.WakeableIdleStrategy;
 import java.util.List;
@@ -314,6 +315,12 @@ public final class ClientCore implements AutoCloseable {
                 && clock.nanoTime() - startNs < MAX_YIELD_NS) {
             LockSupport.parkNanos(YIELD_POLL_INTERVAL_NS);
         }
+    }
+
+    /** Returns whether to reject a new read of several groups because nodes are shedding this client's reads. */
+    @HotPath
+    public boolean shouldWithholdRead() {
+        return pool.inUse() > LoadShedder.SHORT_QUEUE && requests.retryBudget().shouldWithhold(clock.nanoTime());
     }
 
     /** Requests a newer shard table from all nodes. Must be called on the polling thread. */

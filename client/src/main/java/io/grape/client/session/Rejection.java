@@ -1,5 +1,6 @@
 package io.grape.client.session;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
@@ -13,4 +14,9 @@ import io.grape.codecs.sbe.ErrorCode;
  * @param message human-readable description
  */
 record Rejection(
-        long sessionId, long correlationId, ErrorCode code, int retryAfterMs, int leaderNodeId, String message) {}
+        long sessionId, long correlationId, ErrorCode code, int retryAfterMs, int leaderNodeId, String message) {
+    /** Returns whether an overloaded node has shed the request. */
+    boolean isShed() {
+        return code == ErrorCode.BACK_PRESSURE && retryAfterMs >= MessageLimits.SHED_RETRY_AFTER_MS;
+    }
+}

@@ -34,6 +34,7 @@ final class RequestTracker implements SessionPool.Listener {
     private int readyReads;
     private long nowNs;
     private final KnownIndexes knownIndexes = new KnownIndexes();
+    private final RetryBudget retryBudget = new RetryBudget();
     private final SlotRouter slotRouter;
     private final AtomicLong resends = new AtomicLong();
     private final AtomicLong strayReplies = new AtomicLong();
@@ -305,6 +306,9 @@ final class RequestTracker implements SessionPool.Listener {
             return;
         }
         ReplyHandler handler = slot.requireHandler();
+        if (!slot.isWrite) {
+            retryBudget.onSuccess();
+        }
         finish(slot);
         handler.onReply(templateId, buffer, offset, length);
     }
@@ -326,7 +330,19 @@ final class RequestTracker implements SessionPool.Listener {
         if (action == RetryPolicy.Action.FOLLOW_LEADER && (config.pinned() || !slot.tryRedirectToLeader())) {
             action = RetryPolicy.Action.FAIL;
         }
+        if (!slot.isWrite && rejection.isShed() && !tryRetryShedRead(slot, rejection)) {
+            action = RetryPolicy.Action.FAIL;
+        }
         applyRetryAction(action, slot, slot.session, rejection);
+    }
+
+    private boolean tryRetryShedRead(RequestSlot slot, Rejection rejection) {
+        boolean hasTime = slot.deadlineNs - nowNs > RetryPolicy.backoffNs(rejection, slot.backoffs, false);
+        return hasTime && retryBudget.tryRetry(nowNs);
+    }
+
+    RetryBudget retryBudget() {
+        return retryBudget;
     }
 
     private void applyRetryAction(

@@ -106,6 +106,54 @@ class RequestTrackerTest {
     }
 
     @Test
+    void shedReadsAreRetriedWithinABudgetThatSuccessesRefill() {
+        assertThat(retriesOfRejectedRead(100, LONG_TIMEOUT_NS)).isEqualTo(RetryBudget.MAX_RETRIES);
+        assertThat(retriesOfRejectedRead(100, LONG_TIMEOUT_NS)).isZero();
+        for (int i = 0; i < 2 * RetryBudget.SUCCESSES_PER_RETRY; i++) {
+            client.read(1, LONG_TIMEOUT_NS);
+            client.run(10 * MS);
+        }
+        assertThat(retriesOfRejectedRead(100, LONG_TIMEOUT_NS)).isEqualTo(2);
+    }
+
+    @Test
+    void shedReadFailsAtOnceIfItsRetryWouldMissTheDeadline() {
+        assertThat(retriesOfRejectedRead(100, 50 * MS)).isZero();
+    }
+
+    @Test
+    void spentBudgetFailsNeitherWritesNorOtherRejectedReads() {
+        retriesOfRejectedRead(100, LONG_TIMEOUT_NS);
+        assertThat(retriesOfRejectedRead(10, LONG_TIMEOUT_NS)).isEqualTo(20);
+        reject(sendDroppedWrite(), ErrorCode.BACK_PRESSURE, 100);
+        cluster.faultRates = SimulatedCluster.FaultRates.NONE;
+        client.run(1_000 * MS);
+        assertThat(lostWrite.isSuccess()).isTrue();
+    }
+
+    /** Rejects up to 20 attempts of a read, and returns how many of them the client decided to repeat. */
+    private int retriesOfRejectedRead(int retryAfterMs, long timeoutNs) {
+        client.run(10 * MS);
+        SimulatedClient.Outcome read = client.read(1, timeoutNs);
+        CorrelationIds ids = new CorrelationIds(1);
+        int retries = 0;
+        while (retries < 20 && !read.isDone()) {
+            client.cycle();
+            RequestSlot slot = client.pool.firstInFlight();
+            if (slot.state == RequestSlot.State.SENT) {
+                reject(slot, ErrorCode.BACK_PRESSURE, retryAfterMs);
+                // The simulated node has answered too. A new id makes the client ignore that reply.
+                if (!read.isDone()) {
+                    ids.assign(slot);
+                }
+                retries += read.isDone() ? 0 : 1;
+            }
+        }
+        assertThat(read.code).isEqualTo(retries < 20 ? ErrorCode.BACK_PRESSURE : ErrorCode.OK);
+        return retries;
+    }
+
+    @Test
     void timeoutIncludesLastRejection() {
         RequestSlot slot = sendDroppedWrite();
         reject(slot, ErrorCode.BACK_PRESSURE, 100_000);

@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A deterministic, seeded simulation of three nodes in virtual time. It drops, duplicates, delays and reorders
  * messages, breaks links, loses sessions, and changes leaders before or after a write commits.
  */
-final class SimulatedCluster implements ClientNetwork {
+public final class SimulatedCluster implements ClientNetwork {
     /** The node that received each cancellation. */
     final List<Integer> cancellations = new ArrayList<>();
 
@@ -72,7 +72,7 @@ final class SimulatedCluster implements ClientNetwork {
     private long nextSession;
     private long nextIndex = 1;
 
-    SimulatedCluster(long seed) {
+    public SimulatedCluster(long seed) {
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         for (int id = 1; id <= NODES; id++) {
             endpoints.put(id, "node" + id + ":9000");

@@ -162,6 +162,14 @@ public final class ServedNode implements Host, AutoCloseable {
     }
 
     @Override
+    public void onShed() {
+        GrapeNode started = node;
+        if (started != null) {
+            started.countShedRead();
+        }
+    }
+
+    @Override
     public ClientConfig.@Nullable Builder clientConfig() {
         return node == null ? null : node().clientConfig();
     }

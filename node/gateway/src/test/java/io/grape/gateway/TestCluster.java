@@ -135,6 +135,11 @@ public final class TestCluster implements AutoCloseable {
             public void onDenied(Principal caller, String request, ErrorCode reason) {}
 
             @Override
+            public void onShed() {
+                node(id).countShedRead();
+            }
+
+            @Override
             public ClientConfig.Builder clientConfig() {
                 return node(id).clientConfig();
             }

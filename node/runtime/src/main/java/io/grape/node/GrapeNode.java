@@ -148,6 +148,11 @@ public final class GrapeNode implements AutoCloseable {
         Objects.requireNonNull(telemetry).gatewayAuthenticationFailures().increment();
     }
 
+    /** Adds a read that a gateway rejected because of overload to the node's metrics. Thread-safe. */
+    public void countShedRead() {
+        Objects.requireNonNull(telemetry).gatewayShedReads().increment();
+    }
+
     /** Returns the version of Grape. */
     public static String version() {
         String version = GrapeNode.class.getPackage().getImplementationVersion();

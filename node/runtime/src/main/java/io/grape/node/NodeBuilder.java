@@ -193,7 +193,7 @@ final class NodeBuilder {
         transport.setClusterFilter(clusterFilter(groups));
         telemetry.setGroups(replicas::views, groups::isMember);
         telemetry.register(
-                new QueryMetrics(config.queryWorkers(), node.queries().counters()));
+                new QueryMetrics(config.queryWorkers(), node.queries().counters(), telemetry.gatewayShedReads()::sum));
         register(stores).startBackgroundTasks(storage::verifyInBackground);
         List<JournalSyncAgent> syncAgents =
                 journals.all().stream().map(this::newSyncAgent).toList();

@@ -67,6 +67,7 @@ final class NodeTelemetry {
     private final Map<Integer, LatencyRecorder> syncLatencies = new HashMap<>();
     private final List<ProgressTimer> timers = new ArrayList<>();
     private final LongAdder gatewayAuthenticationFailures = new LongAdder();
+    private final LongAdder gatewayShedReads = new LongAdder();
     private final String syncPolicy;
     private final StatusPages pages;
     private volatile @Nullable ShardView shards;
@@ -111,6 +112,11 @@ final class NodeTelemetry {
     /** Returns the thread-safe count of REST and gRPC requests without a valid key, which never open a session. */
     LongAdder gatewayAuthenticationFailures() {
         return gatewayAuthenticationFailures;
+    }
+
+    /** Returns the thread-safe count of reads that the gateway shed before they reached a query pool. */
+    LongAdder gatewayShedReads() {
+        return gatewayShedReads;
     }
 
     /** Returns the capacity budget shared by all stores. */

@@ -1,5 +1,6 @@
 package io.grape.client.internal.call;
 
+import io.grape.client.internal.routing.WaitingReads;
 import io.grape.client.session.ClientCore;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -15,10 +16,12 @@ import java.util.function.Supplier;
 public final class AsyncReads {
     private final ClientCore core;
     private final Semaphore permits;
+    private final WaitingReads waiting;
 
     public AsyncReads(ClientCore core) {
         this.core = core;
         this.permits = new Semaphore(core.maxInFlight());
+        this.waiting = new WaitingReads(core::nanoTime);
     }
 
     /** Starts a read once it has a permit. Cancelling the future interrupts it. */
@@ -65,7 +68,14 @@ public final class AsyncReads {
     }
 
     private void acquire(long timeoutNs) {
-        if (!tryAcquire(timeoutNs)) {
+        long enteredNs = waiting.enter();
+        boolean hasPermit = tryAcquire(timeoutNs);
+        boolean isAdmitted = waiting.leave(enteredNs);
+        if (hasPermit && !isAdmitted) {
+            permits.release();
+            throw WaitingReads.overloaded();
+        }
+        if (!hasPermit) {
             throw new GrapeException(
                     ErrorCode.BACK_PRESSURE,
                     core.maxInFlight()

@@ -46,6 +46,7 @@ public final class RequestRouter implements RequestResplitter {
     private final boolean mayWait;
     private final long timeoutNs;
     private final @Nullable Credential credential;
+    private final WaitingReads waitingReads;
     private final Queue<ClientRequest> pool;
     private final Queue<ScatterGather> scatterPool;
 
@@ -68,6 +69,7 @@ public final class RequestRouter implements RequestResplitter {
         this.pool = new ManyToManyConcurrentArrayQueue<>(capacity);
         this.scatterPool = new ManyToManyConcurrentArrayQueue<>(capacity);
         this.multiSlotLock = new ReentrantLock();
+        this.waitingReads = new WaitingReads(core::nanoTime);
     }
 
     private RequestRouter(RequestRouter shared, long timeoutNs, @Nullable Credential credential) {
@@ -78,6 +80,7 @@ public final class RequestRouter implements RequestResplitter {
         this.pool = shared.pool;
         this.scatterPool = shared.scatterPool;
         this.multiSlotLock = shared.multiSlotLock;
+        this.waitingReads = shared.waitingReads;
     }
 
     /** Returns a view of this router with another time limit. */
@@ -356,6 +359,31 @@ public final class RequestRouter implements RequestResplitter {
                 assignQuota(isAcquired ? slots[i] : null);
             }
         }
+    }
+
+    /** Like {@link #acquireSlots} for a new read, which overload can reject in the same ways. */
+    boolean admitRead(RequestSlot[] slots, int count) {
+        boolean isWithheld = count > 1 && core.shouldWithholdRead();
+        if (!mayWait) {
+            return !isWithheld && acquireSlots(slots, count);
+        }
+        if (isWithheld) {
+            throw WaitingReads.overloaded();
+        }
+        long enteredNs = waitingReads.enter();
+        boolean isAdmitted;
+        try {
+            acquireSlots(slots, count);
+        } finally {
+            isAdmitted = waitingReads.leave(enteredNs);
+        }
+        if (!isAdmitted) {
+            for (int i = 0; i < count; i++) {
+                core.abandon(slots[i]);
+            }
+            throw WaitingReads.overloaded();
+        }
+        return true;
     }
 
     private boolean awaitSlots(RequestSlot[] slots, int count) {

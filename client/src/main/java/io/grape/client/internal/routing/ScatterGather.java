@@ -89,7 +89,10 @@ final class ScatterGather implements ReplyHandler {
             slots = new RequestSlot[count];
             lengths = new int[count];
         }
-        if (!router.acquireSlots(slots, count)) {
+        boolean isNewRead =
+                first == 0 && lastRejection == null && whole.operation().isSheddable();
+        boolean hasSlots = isNewRead ? router.admitRead(slots, count) : router.acquireSlots(slots, count);
+        if (!hasSlots) {
             return false;
         }
         for (int i = 0; i < count; i++) {

@@ -1,22 +1,35 @@
 package io.grape.gateway.core;
 
+import io.grape.platform.LoadShedder;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
  * Bounds the number of executing requests and their estimated heap use. Every request takes at least an equal share
- * of the memory, so one fair semaphore enforces both limits. Thread-safe.
+ * of the memory, so one fair semaphore enforces both limits. During overload, reads that have waited are shed, which
+ * also keeps the wait of writes short. Thread-safe.
  */
 public final class Admission {
     /** Leaves space for a search with a few thousand dimensions. */
     private static final int MAX_WAITING_BYTES = 128 << 10;
 
+    /** Lower than in the query pool, because the connection limit keeps a queue of cheap reads from getting slower. */
+    private static final long MAX_STANDING_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final LoadShedder shedder = new LoadShedder(MAX_STANDING_DELAY_NS);
+    private final AtomicInteger waitingReads = new AtomicInteger();
+    private final LongSupplier nanoClock;
+    private final Runnable onShed;
     private final Semaphore freeKib;
     private final int totalKib;
     private final int minKib;
     private final long timeoutNs;
 
-    Admission(GatewaySettings.Limits limits) {
+    Admission(GatewaySettings.Limits limits, LongSupplier nanoClock, Runnable onShed) {
+        this.nanoClock = nanoClock;
+        this.onShed = onShed;
         minKib = Math.clamp(
                 (limits.memoryBytes() >> 10) / limits.maxRequests(), 1, Integer.MAX_VALUE / limits.maxRequests());
         totalKib = minKib * limits.maxRequests();
@@ -34,6 +47,25 @@ public final class Admission {
         checkFits(heapBytes);
         Permit permit = new Permit(heapBytes);
         permit.grow(0);
+        return permit;
+    }
+
+    /** Like {@link #admit} for a request that changes nothing, which during overload gets 429 after a short wait. */
+    public Permit admitRead(long heapBytes) {
+        long startNs = nanoClock.getAsLong();
+        Permit permit;
+        waitingReads.incrementAndGet();
+        try {
+            permit = admit(heapBytes);
+        } finally {
+            waitingReads.decrementAndGet();
+        }
+        long nowNs = nanoClock.getAsLong();
+        if (!shedder.admit(nowNs - startNs, waitingReads.get(), nowNs)) {
+            permit.close();
+            onShed.run();
+            throw overloaded();
+        }
         return permit;
     }
 

@@ -26,7 +26,7 @@ public final class Backend implements AutoCloseable {
     public Backend(Host host, GatewaySettings.Limits limits) {
         this.host = host;
         this.client = new SharedClient(host);
-        this.admission = new Admission(limits);
+        this.admission = new Admission(limits, System::nanoTime, () -> host.onShed());
     }
 
     /** Returns the node that runs the gateway. */

@@ -42,6 +42,9 @@ public interface Host {
      */
     void onDenied(Principal caller, String request, ErrorCode reason);
 
+    /** Counts a read that the gateway rejected because of overload. */
+    void onShed();
+
     /** Returns the settings that connect a client to the node, or null while the node is starting. */
     ClientConfig.@Nullable Builder clientConfig();
 

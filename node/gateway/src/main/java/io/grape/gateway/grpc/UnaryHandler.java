@@ -150,7 +150,9 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         requestHeapBytes = heapBytes;
         // Health checks are small, and must be answered under load.
         if (rpc.role() != null) {
-            permit = backend.admission().admit(heapBytes);
+            permit = rpc.role() == Role.READ
+                    ? backend.admission().admitRead(heapBytes)
+                    : backend.admission().admit(heapBytes);
         }
     }
 

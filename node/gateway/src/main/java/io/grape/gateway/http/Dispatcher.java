@@ -97,6 +97,7 @@ final class Dispatcher extends Handler.Abstract {
         private List<String> pattern = List.of();
         private Fields query = Fields.EMPTY;
         private JsonNode body = MissingNode.getInstance();
+        private boolean isRead;
         private Admission.@Nullable Permit permit;
         private @Nullable Operations operations;
 
@@ -160,6 +161,7 @@ final class Dispatcher extends Handler.Abstract {
                     if (route.role() != null) {
                         backend.authorize(key, route.role(), route.allowsScopedKeys(), method + " " + path);
                     }
+                    isRead = route.role() == Role.READ;
                     pattern = candidate.pattern();
                     query = parseQuery();
                     return route.handler().apply(this);
@@ -197,7 +199,9 @@ final class Dispatcher extends Handler.Abstract {
             JsonBody.checkLength(request.getLength(), maxBodyBytes);
             try (JsonBody text = new JsonBody(bufferBytes)) {
                 receive(text);
-                permit = backend.admission().admit(text.treeBytes());
+                permit = isRead
+                        ? backend.admission().admitRead(text.treeBytes())
+                        : backend.admission().admit(text.treeBytes());
                 body = text.parse();
                 // The estimate of the tree already covers decoding an ordinary request.
                 permit.charge(Math.max(0, DecodedSize.of(body) - text.treeBytes() / 4));

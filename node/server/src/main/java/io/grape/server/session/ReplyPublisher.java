@@ -144,7 +144,21 @@ public final class ReplyPublisher implements ResponseSender {
      */
     @Override
     public void rejected(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text) {
-        rejected(sessionId, correlationId, code, leaderNodeId, NO_POINT, NO_VERSION, text);
+        rejected(
+                sessionId,
+                correlationId,
+                code,
+                ErrorMessages.retryAfterMs(code),
+                leaderNodeId,
+                NO_POINT,
+                NO_VERSION,
+                text);
+    }
+
+    @Override
+    public void shed(long sessionId, long correlationId, String text) {
+        int retryAfterMs = MessageLimits.SHED_RETRY_AFTER_MS;
+        rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE, retryAfterMs, -1, NO_POINT, NO_VERSION, text);
     }
 
     @Override
@@ -152,13 +166,22 @@ public final class ReplyPublisher implements ResponseSender {
         String actualState = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
         String text = "version check failed: the point at batch index " + point + " " + actualState
                 + "; the batch was not applied; read the point again and use its current version";
-        rejected(sessionId, correlationId, ErrorCode.VERSION_MISMATCH, -1, point, currentVersion, text);
+        rejected(
+                sessionId,
+                correlationId,
+                ErrorCode.VERSION_MISMATCH,
+                ErrorMessages.NO_RETRY,
+                -1,
+                point,
+                currentVersion,
+                text);
     }
 
     private void rejected(
             long sessionId,
             long correlationId,
             ErrorCode code,
+            int retryAfterMs,
             int leaderNodeId,
             int point,
             long currentVersion,
@@ -177,7 +200,7 @@ public final class ReplyPublisher implements ResponseSender {
                 .sessionId(sessionId)
                 .correlationId(correlationId)
                 .code(code)
-                .retryAfterMs(ErrorMessages.retryAfterMs(code))
+                .retryAfterMs(retryAfterMs)
                 .leaderNodeId(leaderNodeId)
                 .tableEpoch(code == ErrorCode.NOT_OWNER ? tableEpoch.getAsLong() : 0)
                 .point(point)

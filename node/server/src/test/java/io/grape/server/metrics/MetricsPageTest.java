@@ -43,7 +43,7 @@ public class MetricsPageTest {
                         () -> 0,
                         new RoutingMetrics())
                 .register(registrar);
-        new QueryMetrics(1, new QueryCounters()).register(registrar);
+        new QueryMetrics(1, new QueryCounters(), () -> 0).register(registrar);
         new GroupMetrics(List::of).register(registrar);
         ProgressTimer.register(
                 List.of(new ProgressTimer(List::of, new ReadySlots(0), () -> 0, (_, _, _, _) -> {})), registrar);

@@ -262,7 +262,8 @@ public final class CompactionScheduler {
         if (!job.compaction().isReady() && nowNs - job.startNs() < ID_MAP_TIMEOUT_NS) {
             return 0;
         }
-        int budget = job.throttle().acquire(nowNs, job.compaction().sourceWrites());
+        int budget = job.throttle()
+                .acquire(nowNs, job.compaction().sourceWrites(), job.source().hasLateReads());
         if (budget == 0) {
             return 0;
         }

@@ -8,6 +8,8 @@ public final class QueryCounters {
     final AtomicLong searches = new AtomicLong();
     final AtomicLong endedSearches = new AtomicLong();
     final AtomicLong rejected = new AtomicLong();
+    final AtomicLong late = new AtomicLong();
+    final AtomicLong shed = new AtomicLong();
     final AtomicLong expired = new AtomicLong();
     final AtomicLong cancelled = new AtomicLong();
     final AtomicLong restarted = new AtomicLong();
@@ -30,6 +32,16 @@ public final class QueryCounters {
     /** Returns the number of reads rejected because the queue was full. */
     public long rejected() {
         return rejected.get();
+    }
+
+    /** Returns the number of reads that waited for a worker longer than the target delay, shed or not. */
+    public long late() {
+        return late.get();
+    }
+
+    /** Returns the number of reads rejected because they were late during overload. */
+    public long shed() {
+        return shed.get();
     }
 
     /** Returns the number of reads stopped at their deadline. */

@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.platform.HotPath;
+import io.grape.platform.LoadShedder;
 import io.grape.store.request.ResponseSender;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
+import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
@@ -33,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * free, which leaves space for others (Choudhury and Hahne, "Dynamic queue length thresholds", 1998). Reads that do not
  * access points have their own queue and worker.
  *
- * <p>Runs on the ingress thread. Takes no locks, and allocates only when the load reaches a new peak.
+ * <p>During overload, a {@link LoadShedder} rejects the reads that reach a worker late.
+ *
+ * <p>Runs on the ingress thread. Never waits for a lock, and allocates only when the load reaches a new peak.
  */
 public final class QueryPool implements Agent {
     /** The number of cost levels. A read of points starts at level 0. */
@@ -51,12 +55,16 @@ public final class QueryPool implements Agent {
     static final int NEW_READS_PER_WORKER = 8;
 
     private static final int EARLY_CANCELLATIONS = 1024;
+    private static final long MAX_STANDING_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A session with so few reads of a group, such as an export that reads ahead, is not the cause of an overload. */
+    private static final int PROTECTED_READS_PER_GROUP = 2;
 
     private final int workers;
     private final ResponseSender replies;
     private final LongPredicate isSessionOpen;
     private final NanoClock clock;
     private final QueryCounters counters = new QueryCounters();
+    private final LoadShedder shedder = new LoadShedder(MAX_STANDING_DELAY_NS);
     private final List<Queue<QueuedRead>> ready = new ArrayList<>();
     private final Queue<QueuedRead> finished = new ManyToOneConcurrentArrayQueue<>(MAX_READS + MAX_CONTROL_READS);
     private final Long2ObjectHashMap<SessionReads> sessions = new Long2ObjectHashMap<>();
@@ -84,6 +92,7 @@ public final class QueryPool implements Agent {
         final List<ArrayDeque<QueuedRead>> waiting = Stream.generate(() -> new ArrayDeque<QueuedRead>())
                 .limit(LEVELS)
                 .toList();
+        final Int2IntCounterMap readsByGroup = new Int2IntCounterMap(0);
         final int[] dispatched = new int[LEVELS];
         long bytes;
     }
@@ -135,13 +144,15 @@ public final class QueryPool implements Agent {
         int sessionReads = session == null ? 0 : session.byCorrelationId.size();
         long sessionBytes = session == null ? 0 : session.bytes;
         if (sessionReads >= MAX_READS - reads || sessionBytes + request.length() > MAX_BYTES - bytes) {
-            rejectOverload(sessionReads, sessionBytes);
+            rejectFull(sessionReads, sessionBytes);
             return;
         }
         if (session == null) {
             session = addSession(request.sessionId());
         }
         QueuedRead read = copyRequest(groupId, 0);
+        read.isSheddable = session.readsByGroup.incrementAndGet(groupId) > PROTECTED_READS_PER_GROUP
+                && request.operation().isSheddable();
         long key = key(request.sessionId(), request.correlationId());
         if (earlyCancellations[slotOf(key)] == key) {
             earlyCancellations[slotOf(key)] = 0;
@@ -171,7 +182,7 @@ public final class QueryPool implements Agent {
         return read;
     }
 
-    private void rejectOverload(int sessionReads, long sessionBytes) {
+    private void rejectFull(int sessionReads, long sessionBytes) {
         counters.rejected.incrementAndGet();
         String message = "the node has " + reads + " of at most " + MAX_READS + " reads (" + bytes + " of " + MAX_BYTES
                 + " bytes) in progress, and this client has used its share with " + sessionReads + " (" + sessionBytes
@@ -201,6 +212,7 @@ public final class QueryPool implements Agent {
 
     @HotPath
     private void enqueue(SessionReads session, QueuedRead read) {
+        read.enqueuedNs = clock.nanoTime();
         session.waiting.get(read.level).addLast(read);
         dispatchNext(session, read.level);
     }
@@ -256,9 +268,16 @@ public final class QueryPool implements Agent {
             return;
         }
         session.byCorrelationId.remove(read.request.correlationId());
+        session.readsByGroup.decrementAndGet(read.groupId);
         session.bytes -= read.request.length();
         bytes -= read.request.length();
         counters.pending.setRelease(--reads);
+        if (read.delayNs > LoadShedder.TARGET_DELAY_NS) {
+            counters.late.incrementAndGet();
+        }
+        if (!read.isShed) {
+            shedder.onServed(read.delayNs, reads - workers, clock.nanoTime());
+        }
         if (session.byCorrelationId.isEmpty()) {
             sessions.remove(read.request.sessionId());
             spareSessions.push(session);
@@ -269,13 +288,22 @@ public final class QueryPool implements Agent {
     /** Errors are sent here, not by the worker, so that a prompt retry is never mistaken for a duplicate. */
     @HotPath
     private void complete(QueuedRead read) {
-        if (read.outcome != ErrorCode.OK) {
+        if (read.isShed) {
+            rejectShed(read);
+        } else if (read.outcome != ErrorCode.OK) {
             replies.rejected(read.request, Objects.requireNonNull(read.outcome));
         }
         if (spareBytes + read.capacity() <= MAX_SPARE_BYTES) {
             spareBytes += read.capacity();
             spareReads.push(read);
         }
+    }
+
+    private void rejectShed(QueuedRead read) {
+        counters.shed.incrementAndGet();
+        String message = "the node is overloaded, and the read waited " + TimeUnit.NANOSECONDS.toMillis(read.delayNs)
+                + " ms for a query worker; retry later, send fewer reads or add capacity";
+        replies.shed(read.request.sessionId(), read.request.correlationId(), message);
     }
 
     /** Returns whether to wake the worker with a zero-based index. A light load stays on the first workers. */
@@ -316,6 +344,21 @@ public final class QueryPool implements Agent {
             unanswered.incrementAndGet();
         }
         finished.add(read);
+    }
+
+    /** Ends the wait of a read, and returns its error, or {@code OK} if it may run. Called by workers. */
+    @HotPath
+    ErrorCode start(QueuedRead read) {
+        ErrorCode code = checkWanted(read);
+        if (read.level == CONTROL) {
+            return code;
+        }
+        long nowNs = clock.nanoTime();
+        read.delayNs = Math.max(read.delayNs, nowNs - read.enqueuedNs);
+        read.isShed = code == ErrorCode.OK
+                && read.isSheddable
+                && shedder.shouldShed(read.delayNs, (int) counters.pending() - workers, nowNs);
+        return read.isShed ? ErrorCode.BACK_PRESSURE : code;
     }
 
     /** Returns the error with which a read must stop, or {@code OK} if it may continue. Called by workers. */

@@ -120,7 +120,7 @@ public final class QueryWorker implements Agent {
             sliceBytes = 0;
             isStopped = false;
             try {
-                ErrorCode code = pool.checkWanted(read);
+                ErrorCode code = pool.start(read);
                 read.outcome = code == ErrorCode.OK ? executor.execute(read.request, read.groupId, this) : code;
             } catch (RuntimeException | AssertionError | StackOverflowError failure) {
                 if (!isStopped) {

@@ -20,6 +20,12 @@ final class QueuedRead {
     int groupId;
     int timeoutMs;
     long deadlineNs;
+    long enqueuedNs;
+    /** The longest wait for a worker at any level so far. */
+    long delayNs;
+
+    boolean isSheddable;
+    boolean isShed;
     /** The queue through which the read reaches a worker. */
     int level;
     /** The result of the last run, or null if it exceeded the budget of its level. */
@@ -36,6 +42,9 @@ final class QueuedRead {
         frame.putBytes(0, source.buffer(), source.offset(), source.length());
         request.tryWrap(frame, 0, source.length());
         isCancelled = false;
+        delayNs = 0;
+        isSheddable = false;
+        isShed = false;
     }
 
     int capacity() {

@@ -16,6 +16,11 @@ public interface ResponseSender extends Replies {
      */
     void rejected(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text);
 
+    /** Rejects a read with {@code BACK_PRESSURE} because the node is overloaded. */
+    default void shed(long sessionId, long correlationId, String text) {
+        rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE, -1, text);
+    }
+
     /** Returns who receives the responses of a session, or {@link Principal#UNKNOWN} if it is closed. */
     Principal principal(long sessionId);
 }

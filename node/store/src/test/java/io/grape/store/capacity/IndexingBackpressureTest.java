@@ -86,6 +86,25 @@ class IndexingBackpressureTest {
     }
 
     @Test
+    void indexingYieldsToLateReadsWithoutStarving() {
+        IndexingBackpressure backpressure = new IndexingBackpressure(workload, 32 * MIB, 4 * MIB);
+        int turns = 0;
+        for (int late = 1; late <= 1_000; late++) {
+            advance(1, 0);
+            workload.sampleLateReads(late);
+            turns += backpressure.mayIndex(MIB, 256 * MIB) ? 1 : 0;
+            assertThat(backpressure.mayIndex(4 * MIB, 256 * MIB)).isTrue();
+        }
+        assertThat(turns).isBetween(240, 260);
+        assertThat(backpressure.newGate().hasLateReads()).isTrue();
+
+        advance(501, 0);
+        workload.sampleLateReads(1_000);
+        assertThat(backpressure.newGate().hasLateReads()).isFalse();
+        assertThat(backpressure.mayIndex(MIB, 256 * MIB)).isTrue();
+    }
+
+    @Test
     void bulkLoadDefersIndexingWithLowerLimitDuringSearches() {
         IndexingBackpressure backpressure = new IndexingBackpressure(workload, 32 * MIB, 4 * MIB);
         assertThat(backpressure.mayIndex(1, 256 * MIB)).isTrue();

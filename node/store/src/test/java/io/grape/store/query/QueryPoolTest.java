@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -33,12 +34,14 @@ class QueryPoolTest {
     private static final int LONG = 10_000;
 
     private final List<String> outcomes = new ArrayList<>();
+    private final List<Long> arrivalsNs = new ArrayList<>();
     private final List<Throwable> errors = new ArrayList<>();
     private final Map<Long, Integer> slicesDone = new HashMap<>();
     private final Set<Long> closedSessions = new HashSet<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private long nowNs;
+    private int timeoutMs = 50;
     private final QueryPool pool =
             new QueryPool(1, new RecordingSender(), id -> !closedSessions.contains(id), () -> nowNs);
     private final QueryWorker worker = newWorker(false);
@@ -167,6 +170,59 @@ class QueryPoolTest {
         assertThat(errors).hasSize(1);
     }
 
+    @Test
+    void twiceTheCapacityIsShedWithBoundedWaitingAndThePoolRecovers() {
+        timeoutMs = 60_000;
+        assertThat(offer(2, 3_000).getMax())
+                .as("wait until overload is detected")
+                .isLessThan(1_300);
+
+        long shedBefore = pool.counters().shed();
+        LongSummaryStatistics overloaded = offer(2, 20_000);
+        assertThat(overloaded.getMax()).isLessThanOrEqualTo(100);
+        assertThat(overloaded.getCount()).as("the full capacity").isEqualTo(20_000);
+        assertThat(pool.counters().shed() - shedBefore).isBetween(19_990L, 20_010L);
+
+        offer(0.5, 500);
+        long shed = pool.counters().shed();
+        assertThat(offer(0.5, 2_000).getMax()).isZero();
+        offer(1_500, 1);
+        assertThat(offer(0.5, 4_000).getMax()).as("a burst may wait again").isGreaterThan(1_400);
+        assertThat(pool.counters().shed()).isEqualTo(shed);
+        assertThat(pool.counters().late()).isGreaterThan(shed);
+        assertThat(pool.counters().pending()).isZero();
+    }
+
+    @Test
+    void sessionWithFewReadsSurvivesTheOverloadOfAnother() {
+        timeoutMs = 60_000;
+        offer(2, 3_000);
+        IntStream.of(-1, -2, -3).forEach(id -> submit(2, id, SHORT));
+        nowNs += TimeUnit.MILLISECONDS.toNanos(200);
+        assertThat(drain()).contains("-1 OK", "-2 OK", "-3 BACK_PRESSURE");
+    }
+
+    /** Offers a multiple of the capacity of one read per millisecond, and returns the waits of those served, in ms. */
+    private LongSummaryStatistics offer(double load, int durationMs) {
+        LongSummaryStatistics waitsMs = new LongSummaryStatistics();
+        int offered = 0;
+        for (int ms = 1; ms <= durationMs; ms++) {
+            for (; offered < load * ms; offered++) {
+                submit(1, arrivalsNs.size(), SHORT);
+                arrivalsNs.add(nowNs);
+            }
+            slicesDone.clear();
+            while (slicesDone.isEmpty() && worker.doWork() > 0) {
+                pool.doWork();
+            }
+            for (long id : slicesDone.keySet()) {
+                waitsMs.accept(TimeUnit.NANOSECONDS.toMillis(nowNs - arrivalsNs.get((int) id)));
+            }
+            nowNs += TimeUnit.MILLISECONDS.toNanos(1);
+        }
+        return waitsMs;
+    }
+
     private void atTenthSlice(Runnable action) {
         duringFirstRead = slice -> {
             if (slice == 10) {
@@ -186,7 +242,7 @@ class QueryPoolTest {
         search.sessionId(sessionId)
                 .correlationId(correlationId)
                 .collectionId(slices)
-                .timeoutMs(50);
+                .timeoutMs(timeoutMs);
         pool.submit(1, frame, 0, search.limit());
     }
 
