@@ -161,13 +161,14 @@ public final class PointStore implements AutoCloseable {
      * in steady state.
      *
      * <p>A point whose vectors are all unchanged keeps its row, as with {@link #setPayload}, and is not indexed again.
+     * A store without columns has nothing to save, and always adds a row, so its rows are in the order of their writes.
      *
      * @throws VectorsException with INVALID_VECTOR, PAYLOAD_TOO_LARGE, BUDGET_EXCEEDED, DISK_FULL or STORE_CLOSED;
      *     the store is left unchanged
      */
     @HotPath
     public void put(Row row) {
-        int number = findForWrite(row.idHigh(), row.idLow());
+        int number = columns.isEmpty() ? StoreView.NO_ROW : findForWrite(row.idHigh(), row.idLow());
         if (number != StoreView.NO_ROW && rows.hasSameVectors(number, row)) {
             setPayload(row);
         } else {
