@@ -62,7 +62,7 @@ class PayloadIndexSystemTest {
                 CollectionClient films = create(client);
                 nodes.stop(3);
                 for (int round = 0; round < 500; round++) {
-                    films.upsert(points(50, 100));
+                    films.upsert(points(50, 100, round));
                 }
                 Wait.until("compaction", () -> indexedStores(nodes).stream().allMatch(name -> name.contains("~")));
                 awaitIndexedAnswer(nodes, 1);
@@ -80,7 +80,7 @@ class PayloadIndexSystemTest {
     private static CollectionClient create(GrapeClient client) {
         CollectionClient films = client.on(
                 client.createCollection("films", CollectionSchema.empty().withVector("words", VectorSpec.bm25())));
-        films.upsert(points(0, 100));
+        films.upsert(points(0, 100, 0));
         films.createIndex("year", IndexType.INTEGER);
         Wait.until("the index", () -> films.describe().unindexedPayloads() == 0);
         assertThat(films.query(QUERY).explain()).contains("year");
@@ -88,10 +88,10 @@ class PayloadIndexSystemTest {
         return films;
     }
 
-    private static List<Point> points(int from, int to) {
+    private static List<Point> points(int from, int to, int round) {
         return IntStream.range(from, to)
                 .mapToObj(id -> Point.of(id)
-                        .vector("words", Vector.text(id % 2 == 0 ? "Wolves" : "Sheep"))
+                        .vector("words", Vector.text((id % 2 == 0 ? "Wolves " : "Sheep ") + round))
                         .payload(Map.of("year", id)))
                 .toList();
     }

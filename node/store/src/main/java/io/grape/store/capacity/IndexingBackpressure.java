@@ -87,7 +87,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
     /** Admits writes to one collection. Confined to the thread that samples the workload. */
     public final class Gate {
         private long requiredProgress;
-        private long requiredStoredRows;
+        private long requiredSequence;
         private long lastBatchNs;
         private int lastBatchPoints;
         private long lastAdmittedNs;
@@ -137,7 +137,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
             requiredProgress = progress + (long) INDEXED_ROWS_PER_WRITTEN_ROW * points;
             if (isBatch) {
                 lastBatchPoints = points;
-                requiredStoredRows = collection.points().rowCount() + points;
+                requiredSequence = collection.points().sequence() + points;
                 lastBatchNs = workload.lastSampleNs();
             }
             return false;
@@ -162,7 +162,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
         /** Returns whether the last admitted batch has neither been stored nor timed out. */
         @HotPath
         private boolean isBatchPending(VectorCollection collection) {
-            return collection.points().rowCount() < requiredStoredRows
+            return collection.points().sequence() < requiredSequence
                     && workload.lastSampleNs() - lastBatchNs < BATCH_TIMEOUT_NS;
         }
     }
