@@ -34,6 +34,8 @@ public final class LoadShedder {
     private static final double DRAINING_RATIO = 0.97;
     /** Overload ends this long after the last rejection. */
     private static final long RECOVERY_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Callers that replace each rejected request look like overload, so a short queue must grow again this often. */
+    private static final long RETEST_NS = TimeUnit.SECONDS.toNanos(30);
     /** Separate pauses must not add up, but cheap requests that pass a backlog of expensive ones must not hide it. */
     private static final long MAX_LATE_GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -41,6 +43,7 @@ public final class LoadShedder {
 
     private volatile boolean hasBeenOverloaded;
     private volatile long lastOverloadNs;
+    private volatile long confirmedNs;
     private volatile long lastLateNs;
     /** Whether the remaining fields, which the monitor guards, describe the present backlog. */
     private volatile boolean isObserving;
@@ -70,6 +73,11 @@ public final class LoadShedder {
     public boolean shouldShed(long delayNs, int length, long nowNs) {
         boolean isOverloaded = hasBeenOverloaded && nowNs - lastOverloadNs < RECOVERY_NS;
         if (!isOverloaded || delayNs <= TARGET_DELAY_NS || length <= SHORT_QUEUE) {
+            return false;
+        }
+        if (length > MAX_STANDING_QUEUE) {
+            confirmedNs = nowNs;
+        } else if (nowNs - confirmedNs > RETEST_NS) {
             return false;
         }
         lastOverloadNs = nowNs;
@@ -141,6 +149,7 @@ public final class LoadShedder {
         }
         if (badWindows >= OVERLOAD_WINDOWS && (isStuck || windowMaxDelayNs >= MAX_GROWING_DELAY_NS)) {
             lastOverloadNs = nowNs;
+            confirmedNs = nowNs;
             hasBeenOverloaded = true;
             isObserving = false;
         }

@@ -3,6 +3,9 @@ package io.grape.platform;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.function.IntSupplier;
@@ -16,22 +19,32 @@ class LoadShedderTest {
 
     private final LoadShedder shedder = new LoadShedder(1_000 * MS);
     private final Queue<Long> arrivalsMs = new ArrayDeque<>();
+    private final List<Long> waitsMs = new ArrayList<>();
     private final Random random = new Random(62);
     private long nowMs = -1_000;
     private long busyUntilMs = nowMs;
-    private long maxWaitMs;
-    private int served;
     private int shed;
 
     @ParameterizedTest
     @CsvSource({"4, 2, 100", "4, 1.2, 150", "20, 2, 400", "20, 10, 100", "200, 2, 4000"})
     void sustainedOverloadIsShedAtFullThroughput(int serviceMs, double load, int boundMs) {
         run(30_000, serviceMs, openLoop(load / serviceMs));
-        served = 0;
-        maxWaitMs = 0;
+        waitsMs.clear();
         run(60_000, serviceMs, openLoop(load / serviceMs));
-        assertThat(maxWaitMs).isLessThanOrEqualTo(boundMs);
-        assertThat(served).isGreaterThan(59_000 / serviceMs);
+        Collections.sort(waitsMs);
+        assertThat(waitsMs.get(waitsMs.size() * 4 / 5)).isLessThanOrEqualTo(boundMs);
+        assertThat(waitsMs.getLast()).as("while the overload is tested again").isLessThanOrEqualTo(65L * serviceMs);
+        assertThat(waitsMs.size()).isGreaterThan(59_000 / serviceMs);
+    }
+
+    @Test
+    void constantNumberOfCallersDoesNotKeepAnOverloadGoing() {
+        run(10_000, 5, () -> 1);
+        run(40_000, 5, () -> 64 - arrivalsMs.size());
+        assertThat(shed).isPositive();
+        shed = 0;
+        run(10_000, 5, () -> 64 - arrivalsMs.size());
+        assertThat(shed).isZero();
     }
 
     @Test
@@ -72,7 +85,7 @@ class LoadShedderTest {
 
     private void assertDrainsWithoutShedding() {
         run(30_000, 5, openLoop(0.1));
-        assertThat(maxWaitMs).isGreaterThan(1_500);
+        assertThat(Collections.max(waitsMs)).isGreaterThan(1_500);
         assertThat(shed).isZero();
         assertThat(arrivalsMs).hasSizeLessThan(LoadShedder.SHORT_QUEUE);
     }
@@ -89,8 +102,7 @@ class LoadShedderTest {
             while (nowMs >= busyUntilMs && !arrivalsMs.isEmpty()) {
                 long waitMs = nowMs - arrivalsMs.remove();
                 if (shedder.admit(waitMs * MS, arrivalsMs.size(), nowMs * MS)) {
-                    served++;
-                    maxWaitMs = Math.max(maxWaitMs, waitMs);
+                    waitsMs.add(waitMs);
                     busyUntilMs = nowMs + serviceMs;
                 } else {
                     shed++;

@@ -150,7 +150,9 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         requestHeapBytes = heapBytes;
         // Health checks are small, and must be answered under load.
         if (rpc.role() != null) {
-            permit = rpc.role() == Role.READ
+            boolean readsPoints = rpc.role() == Role.READ
+                    && rpc.method().getService().getName().equals("Points");
+            permit = readsPoints
                     ? backend.admission().admitRead(heapBytes)
                     : backend.admission().admit(heapBytes);
         }
