@@ -79,17 +79,6 @@ final class ExactScorer implements RowCollector {
     @Override
     @HotPath
     public void collectRange(int from, int to) {
-        scan(from, to, true);
-    }
-
-    @Override
-    @HotPath
-    public void collectBacklog(int from, int to) {
-        scan(from, to, false);
-    }
-
-    @HotPath
-    private void scan(int from, int to, boolean isBatched) {
         int end = Math.min(to, view.rowCount());
         int first = Math.max(from, vectors.firstRow());
         if (filter != null && filter.isExact() && filter.estimate() <= view.rowCount() / SPARSE_DIVISOR) {
@@ -100,7 +89,7 @@ final class ExactScorer implements RowCollector {
             int count = Math.min(Math.min(distances.length, end - first), vectors.contiguousRows(first));
             meter.charge((long) count * strideBytes);
             vectors.readAhead(first, count, 1);
-            distance.toAll(vectors.address(first), count, isBatched, distances);
+            distance.toAll(vectors.address(first), count, distances);
             collectBlock(first, count);
             scanned += count;
             first += count;

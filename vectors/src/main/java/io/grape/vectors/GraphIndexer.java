@@ -6,7 +6,6 @@ import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.segment.ReaderPins;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +40,6 @@ public final class GraphIndexer implements AutoCloseable {
 
     /** Shared with the workers, which may run while this indexer does not. */
     private final AtomicInteger verifiedRows;
-
-    private BooleanSupplier isScanCompiled = () -> true;
 
     /** Opens a graph and creates its indexer. Holds a reader pin so that the store cannot be unmapped meanwhile. */
     static GraphIndexer open(PointStore store, Supplier<StoreGraph> opener) {
@@ -87,7 +84,7 @@ public final class GraphIndexer implements AutoCloseable {
         try {
             verifyAhead((long) limit + QUANTIZE_BATCH_ROWS);
             if (maintenance != null) {
-                storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS, isScanCompiled);
+                storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
             }
             int workCount = 0;
             while (workCount < limit) {
@@ -122,7 +119,7 @@ public final class GraphIndexer implements AutoCloseable {
     public void quantizeUnindexedRows() {
         store.enter(pin);
         try {
-            storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS, isScanCompiled);
+            storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
         } finally {
             pin.leave();
         }
@@ -153,11 +150,6 @@ public final class GraphIndexer implements AutoCloseable {
     public long backlog() {
         return Math.max(0, store.rowCount() - graph.indexedAcquire())
                 + graph.unreachableAcquire().count();
-    }
-
-    /** Leaves a large backlog to be scanned exactly until a condition holds. Call before indexing starts. */
-    public void deferQuantizationUntil(BooleanSupplier condition) {
-        isScanCompiled = condition;
     }
 
     /** Enables quantization of a large indexing backlog before the first search arrives. Thread-safe. */

@@ -280,10 +280,10 @@ final class GraphQuery implements AutoCloseable {
     @HotPath
     private boolean scanUnindexed(int ef, RowCollector out) {
         if (unindexedScan.from() >= unindexedScan.end()) {
-            out.collectBacklog(indexedRows, Integer.MAX_VALUE);
+            out.collectRange(indexedRows, Integer.MAX_VALUE);
             return false;
         }
-        out.collectBacklog(indexedRows, unindexedScan.from());
+        out.collectRange(indexedRows, unindexedScan.from());
         unindexedScan.prepare(ef, meter);
         while (unindexedScan.hasNext(threshold(out))) {
             int count = unindexedScan.nextCandidates(threshold(out));
@@ -294,7 +294,7 @@ final class GraphQuery implements AutoCloseable {
                 collectIfEligible(unindexedScan.candidate(i), out);
             }
         }
-        out.collectBacklog(unindexedScan.end(), Integer.MAX_VALUE);
+        out.collectRange(unindexedScan.end(), Integer.MAX_VALUE);
         return true;
     }
 

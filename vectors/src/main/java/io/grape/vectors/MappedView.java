@@ -4,7 +4,6 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
-import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.Hits;
@@ -278,7 +277,7 @@ final class MappedView implements StoreView {
     }
 
     private Searcher newSearcher(Column column) {
-        Searcher searcher = new Searcher(store, this, column, Kernels.distanceKernel());
+        Searcher searcher = new Searcher(store, this, column);
         searchers.put(column.id(), searcher);
         return searcher;
     }

@@ -1,6 +1,5 @@
 package io.grape.vectors;
 
-import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.RowScorer;
@@ -24,7 +23,7 @@ public final class MaxSimScorer implements RowScorer {
         this.view = view;
         this.column = column;
         this.queries = Arrays.stream(query).map(float[]::clone).toArray(float[][]::new);
-        this.distance = new QueryDistance(column, Kernels.distanceKernel(), arena);
+        this.distance = new QueryDistance(column, arena);
         for (float[] vector : queries) {
             QueryDistance.prepare(column, vector);
         }

@@ -7,7 +7,6 @@ import io.grape.vectors.id.IdMap;
 import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.id.RowIds;
-import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
@@ -140,6 +139,10 @@ public final class PointStore implements AutoCloseable {
 
     private static PointStore lockAndOpen(
             PointStoreConfig config, Supplier<StoreManifest> source, @Nullable Executor background) {
+        // Offline commands run without the Vector API, and should not be warned about it.
+        if (Kernels.isSimdSupported()) {
+            var _ = Kernels.startProbe();
+        }
         DirectoryLock lock = DirectoryLock.acquire(config.directory());
         RowTable rows = null;
         try {
@@ -403,12 +406,7 @@ public final class PointStore implements AutoCloseable {
 
     /** Creates a searcher of the first column for use by one thread. The caller must close it. */
     public Searcher newSearcher() {
-        return newSearcher(Kernels.distanceKernel());
-    }
-
-    /** Creates a searcher that uses the given kernel, for tests and benchmarks. */
-    Searcher newSearcher(DistanceKernel kernel) {
-        return new Searcher(this, new MappedView(this), columns.getFirst(), kernel);
+        return new Searcher(this, new MappedView(this), columns.getFirst());
     }
 
     /** Creates a point reader for use by one thread. The caller must close it. */

@@ -2,7 +2,7 @@ package io.grape.vectors;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.kernel.DistanceKernel;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Metric;
@@ -23,7 +23,6 @@ final class QueryDistance {
 
     private final Column column;
     private final Metric metric;
-    private final DistanceKernel kernel;
     private final int floatStride;
     private final MemorySegment query;
     private final MemorySegment decodedRow;
@@ -31,13 +30,12 @@ final class QueryDistance {
     private final short[] halves;
     private final byte[] bytes;
 
-    QueryDistance(Column column, DistanceKernel kernel, Arena arena) {
+    QueryDistance(Column column, Arena arena) {
         this.column = column;
         this.metric = column.metric();
-        this.kernel = kernel;
-        this.floatStride = DistanceKernel.strideBytes(column.dimension());
-        this.query = arena.allocate(floatStride, DistanceKernel.ROW_ALIGNMENT_BYTES);
-        this.decodedRow = arena.allocate(floatStride, DistanceKernel.ROW_ALIGNMENT_BYTES);
+        this.floatStride = Kernels.strideBytes(column.dimension());
+        this.query = arena.allocate(floatStride, Kernels.ROW_ALIGNMENT_BYTES);
+        this.decodedRow = arena.allocate(floatStride, Kernels.ROW_ALIGNMENT_BYTES);
         this.decoded = new float[column.datatype() == Datatype.FLOAT32 ? 0 : column.dimension()];
         this.halves = new short[column.datatype() == Datatype.FLOAT16 ? column.dimension() : 0];
         this.bytes = new byte[column.datatype() == Datatype.UINT8 ? column.dimension() : 0];
@@ -70,7 +68,7 @@ final class QueryDistance {
         MemorySegment.copy(vector, 0, decodedRow, FLOAT, 0, vector.length);
         float distance = toFloats(decodedRow.address());
         if (metric == Metric.COSINE && !column.isNormalized() && distance != 0) {
-            return distance / (float) Math.sqrt(kernel.dot(decodedRow, decodedRow, 0, floatStride));
+            return distance / (float) Math.sqrt(Kernels.dot(decodedRow.address(), decodedRow.address(), floatStride));
         }
         return distance;
     }
@@ -81,16 +79,16 @@ final class QueryDistance {
         return column.datatype() == Datatype.FLOAT32 ? toFloats(address) : to(decode(address));
     }
 
-    /** Computes the distances to adjacent stored vectors, with the multi-row kernels if {@code isBatched}. */
+    /** Computes the distances to adjacent stored vectors. */
     @HotPath
-    void toAll(long address, int count, boolean isBatched, float[] distances) {
+    void toAll(long address, int count, float[] distances) {
         int done = 0;
-        if (isBatched && column.datatype() == Datatype.FLOAT32 && metric != Metric.MANHATTAN) {
-            done = count & -DistanceKernel.ROWS_PER_ITERATION;
+        if (column.datatype() == Datatype.FLOAT32 && metric != Metric.MANHATTAN) {
+            done = count & -Kernels.ROWS_PER_ITERATION;
             if (metric == Metric.EUCLIDEAN) {
-                kernel.squaredDistance(query, AddressSpace.ALL, address, floatStride, done, distances);
+                Kernels.squaredDistances(query.address(), address, floatStride, done, distances);
             } else {
-                kernel.dot(query, AddressSpace.ALL, address, floatStride, done, distances);
+                Kernels.dots(query.address(), address, floatStride, done, distances);
                 for (int i = 0; i < done; i++) {
                     distances[i] = -distances[i];
                 }
@@ -105,9 +103,9 @@ final class QueryDistance {
     @HotPath
     private float toFloats(long address) {
         return switch (metric) {
-            case DOT, COSINE -> -kernel.dot(query, AddressSpace.ALL, address, floatStride);
-            case EUCLIDEAN -> kernel.squaredDistance(query, AddressSpace.ALL, address, floatStride);
-            case MANHATTAN -> kernel.manhattanDistance(query, AddressSpace.ALL, address, floatStride);
+            case DOT, COSINE -> -Kernels.dot(query.address(), address, floatStride);
+            case EUCLIDEAN -> Kernels.squaredDistance(query.address(), address, floatStride);
+            case MANHATTAN -> Kernels.manhattanDistance(query.address(), address, floatStride);
         };
     }
 

@@ -16,12 +16,6 @@ interface RowCollector {
     /** Collects the visible, matching rows from {@code from} up to {@code to}, which may exceed the row count. */
     void collectRange(int from, int to);
 
-    /**
-     * Like {@link #collectRange}, but with the kernel of {@link #collect}. Every graph search uses that one, so it is
-     * already compiled when writes begin.
-     */
-    void collectBacklog(int from, int to);
-
     /** Returns the largest competitive distance. Until k rows are collected, only the score limit bounds it. */
     float worstDistance();
 }

@@ -1,7 +1,6 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
@@ -52,12 +51,12 @@ public final class Searcher implements Hits, AutoCloseable {
     private long scannedRows;
     private long visitedRows;
 
-    Searcher(PointStore store, MappedView view, Column column, DistanceKernel kernel) {
+    Searcher(PointStore store, MappedView view, Column column) {
         this.store = store;
         this.view = view;
         this.column = column;
         this.query = new float[column.dimension()];
-        this.distance = new QueryDistance(column, kernel, arena);
+        this.distance = new QueryDistance(column, arena);
         this.topK = new TopK(view);
     }
 

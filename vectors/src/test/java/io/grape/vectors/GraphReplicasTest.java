@@ -5,7 +5,7 @@ import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.kernel.ForcedKernels;
 import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,15 +45,11 @@ class GraphReplicasTest {
      */
     @Test
     void simdAndScalarKernelsBuildIdenticalGraphs() throws IOException {
-        byte[] simdGraph = buildGraphOnGrid("a");
-        Kernels.useScalarLoops(true);
-        try {
-            assertThat(Arrays.mismatch(buildGraphOnGrid("b"), simdGraph))
-                    .as("first byte that differs")
-                    .isEqualTo(-1);
-        } finally {
-            Kernels.useScalarLoops(false);
-        }
+        byte[] simdGraph = ForcedKernels.simd(() -> buildGraphOnGrid("a"));
+        byte[] scalarGraph = ForcedKernels.scalar(() -> buildGraphOnGrid("b"));
+        assertThat(Arrays.mismatch(scalarGraph, simdGraph))
+                .as("first byte that differs")
+                .isEqualTo(-1);
     }
 
     /**

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
-import io.grape.vectors.kernel.ScalarKernel;
+import io.grape.vectors.kernel.ForcedKernels;
 import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -69,15 +69,16 @@ class PointStoreProperty {
         assertThat(store.size()).isEqualTo(model.size());
         Metric metric = store.columns().getFirst().metric();
         try (Searcher simd = store.newSearcher();
-                Searcher scalar = store.newSearcher(new ScalarKernel());
+                Searcher scalar = store.newSearcher();
                 PointReader reader = store.newReader()) {
             for (int round = 0; round < 3; round++) {
                 float[] query =
                         TestVectors.random(random, store.columns().getFirst().dimension());
                 int k = 1 + random.nextInt(model.size() + 3);
-                int found = simd.search(buffer(query), 0, k);
+                int found = ForcedKernels.simd(() -> simd.search(buffer(query), 0, k));
                 assertThat(found).isEqualTo(Math.min(k, model.size()));
-                assertThat(scalar.search(buffer(query), 0, k)).isEqualTo(found);
+                assertThat(ForcedKernels.scalar(() -> scalar.search(buffer(query), 0, k)))
+                        .isEqualTo(found);
                 double[] expected = model.values().stream()
                         .mapToDouble(vector -> TestVectors.score(metric, query, vector))
                         .sorted()
@@ -87,7 +88,7 @@ class PointStoreProperty {
                     double pointScore = TestVectors.score(metric, query, model.get(simd.idLow(i)));
                     assertThat((double) simd.score(i)).isCloseTo(rankScore, within(1e-3));
                     assertThat((double) simd.score(i)).isCloseTo(pointScore, within(1e-3));
-                    assertThat((double) scalar.score(i)).isCloseTo(rankScore, within(1e-3));
+                    assertThat(scalar.score(i)).isEqualTo(simd.score(i));
                     assertThat(reader.get(0, simd.idLow(i))).isTrue();
                     assertThat(reader.version()).isEqualTo(simd.version(i));
                 }

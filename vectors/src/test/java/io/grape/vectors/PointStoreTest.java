@@ -305,14 +305,6 @@ class PointStoreTest {
         }
     }
 
-    @Test
-    void warmUpLeavesNoFiles() throws IOException {
-        new VectorsWarmup(directory).run();
-        try (var files = Files.list(directory)) {
-            assertThat(files).isEmpty();
-        }
-    }
-
     private static void overwrite(Path file, long offset, byte value) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(new byte[] {value}), offset);

@@ -1,6 +1,8 @@
 package io.grape.vectors;
 
 import com.sun.management.ThreadMXBean;
+import io.grape.vectors.id.IdMap;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import java.lang.management.ManagementFactory;
@@ -27,7 +29,8 @@ final class ScanMeasurement {
         int dimension = Integer.parseInt(arguments[1]);
         Path parent = Files.createTempDirectory("scan");
         long start = System.nanoTime();
-        new VectorsWarmup(parent).run();
+        IdMap.loadClasses();
+        Kernels.startProbe().join();
         System.out.printf("warm-up %.0f ms%n", (System.nanoTime() - start) / 1e6);
         for (Metric metric : Metric.values()) {
             measure(parent.resolve(metric.name()), Column.dense(0, dimension, metric), rows);

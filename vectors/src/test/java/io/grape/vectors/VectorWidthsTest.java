@@ -6,7 +6,6 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import io.grape.vectors.kernel.Kernels;
-import io.grape.vectors.kernel.Species;
 import java.io.BufferedReader;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -66,6 +65,7 @@ class VectorWidthsTest {
                             selectClass("io.grape.vectors.kernel.KernelProperty"),
                             selectClass("io.grape.vectors.kernel.FastScanProperty"),
                             selectClass("io.grape.vectors.graph.QuantizedScorerProperty"),
+                            selectClass("io.grape.vectors.graph.ScalarFallbackProperty"),
                             selectMethod(GraphSearchTest.class, "recallIsHighOnWordEmbeddings"))
                     .build();
             LauncherFactory.create().execute(request, summary);
@@ -78,7 +78,7 @@ class VectorWidthsTest {
                     + " "
                     + summary.getSummary().getTotalFailureCount()
                     + " "
-                    + Species.of(float.class).vectorBitSize());
+                    + Kernels.vectorBytes() * Byte.SIZE);
         }
     }
 }

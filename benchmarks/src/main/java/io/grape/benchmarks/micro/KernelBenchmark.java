@@ -1,6 +1,5 @@
 package io.grape.benchmarks.micro;
 
-import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -33,7 +32,6 @@ public class KernelBenchmark {
     @Param({"100", "384"})
     public int dimension;
 
-    private final DistanceKernel kernel = Kernels.distanceKernel();
     private final float[] scores = new float[ROWS];
     private MemorySegment query;
     private MemorySegment rows;
@@ -43,10 +41,11 @@ public class KernelBenchmark {
     /** Generates a random query and random rows. */
     @Setup(Level.Trial)
     public void setUp() {
+        Kernels.startProbe().join();
         Arena arena = Arena.ofAuto();
-        stride = DistanceKernel.strideBytes(dimension);
-        query = arena.allocate(stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
-        rows = arena.allocate((long) ROWS * stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
+        stride = Kernels.strideBytes(dimension);
+        query = arena.allocate(stride, Kernels.ROW_ALIGNMENT_BYTES);
+        rows = arena.allocate((long) ROWS * stride, Kernels.ROW_ALIGNMENT_BYTES);
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < dimension; i++) {
             query.setAtIndex(ValueLayout.JAVA_FLOAT, i, (float) random.nextDouble());
@@ -63,18 +62,18 @@ public class KernelBenchmark {
 
     @Benchmark
     public float dot() {
-        return kernel.dot(query, rows, nextRowOffset(), stride);
+        return Kernels.dot(query.address(), rows.address() + nextRowOffset(), stride);
     }
 
     @Benchmark
     public float squaredDistance() {
-        return kernel.squaredDistance(query, rows, nextRowOffset(), stride);
+        return Kernels.squaredDistance(query.address(), rows.address() + nextRowOffset(), stride);
     }
 
     /** Scores all 64 rows in one call. */
     @Benchmark
     public float squaredDistanceBulk() {
-        kernel.squaredDistance(query, rows, 0, stride, ROWS, scores);
+        Kernels.squaredDistances(query.address(), rows.address(), stride, ROWS, scores);
         return scores[ROWS - 1];
     }
 }

@@ -154,7 +154,7 @@ class AllocationGateTest {
                 .isGreaterThan(16);
     }
 
-    /** SIMD code allocates until C2 has compiled it in the background, which no number of warm-up calls ensures. */
+    /** Compilation finishes in the background, which no number of warm-up calls ensures. */
     private static void awaitNoAllocation(LongSupplier operation) {
         Wait.until("a measurement without allocation", () -> {
             double bytes = bytesPerOperation(operation);

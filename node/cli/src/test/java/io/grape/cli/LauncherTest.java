@@ -60,7 +60,7 @@ class LauncherTest {
 
         assertThat(outcome.exitCode()).isEqualTo(JAVA_EXIT_CODE);
         assertThat(outcome.output())
-                .contains("<--enable-native-access=ALL-UNNAMED>\n", ".simd.*::load>\n")
+                .contains("<--enable-native-access=ALL-UNNAMED>\n", ".SimdKernels::*,0.1>\n")
                 .contains("<-Xmx512m>\n")
                 .contains("<-Dgrape.home=" + root + ">\n")
                 .endsWith("<io.grape.cli.GrapeCli>\n<get>\n<--collection>\n<two words>\n<*>\n");

@@ -229,8 +229,7 @@ final class NodeBuilder {
                 ingressMetrics(registry, agents.sessions(), ingress, transport),
                 new NodeShardView(
                         groups, replicas.cluster(), agents.monitoring().monitor(), health),
-                health::localProblems,
-                stores::isWarmingUp);
+                health::localProblems);
         return groups.metadata().status();
     }
 

@@ -44,7 +44,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -159,11 +158,7 @@ final class NodeTelemetry {
 
     /** Registers the metrics of the fully built node and marks it as started. */
     void onStarted(
-            List<Pipeline> pipelines,
-            IngressMetrics ingress,
-            ShardView shards,
-            Supplier<List<Problem>> problems,
-            BooleanSupplier isWarmingUp) {
+            List<Pipeline> pipelines, IngressMetrics ingress, ShardView shards, Supplier<List<Problem>> problems) {
         List<JournalView> journals = pipelines.stream()
                 .map(pipeline -> new JournalView(
                         pipeline.id(),
@@ -186,7 +181,6 @@ final class NodeTelemetry {
                 .filter(groupId -> groupId != ReplicaLifecycle.NONE)
                 .distinct()
                 .toList());
-        health.setWarmingUp(isWarmingUp);
         health.setProblems(problems);
         health.markStarted(this::groups);
     }

@@ -19,15 +19,14 @@ import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.Quarantine;
 import io.grape.store.storage.StagingStores;
 import io.grape.store.storage.StoreFactory;
-import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
+import io.grape.vectors.id.IdMap;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
-import io.grape.vectors.unindexed.ScanWarmup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +35,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +49,8 @@ import org.slf4j.LoggerFactory;
  * Creates and opens collection stores, with one directory per collection and group.
  *
  * <p>Startup work that the first searches do not need runs sequentially on a background thread. That thread opens or
- * rebuilds the id maps of existing stores and then warms up the distance kernels. If no store exists, it first
- * creates and deletes a temporary one, so that the first collection does not stall the apply thread. This takes
+ * rebuilds the id maps of existing stores. If no store exists, it loads the id map's classes instead, so that the
+ * first collection does not stall the apply thread. This takes
  * seconds, so stores opened later (by snapshot installation or compaction) load their id maps on a separate thread.
  *
  * <p>Call {@link #start} and {@link #factoryFor} before the node runs. A factory is confined to its group's apply thread.
@@ -69,17 +67,13 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private final NodeBudget nodeBudget;
     private final ThreadPoolExecutor startupExecutor = newSerialExecutor("grape-background");
     private final ThreadPoolExecutor idMapExecutor = newSerialExecutor("grape-id-maps");
-    private final ThreadPoolExecutor jitExecutor = newSerialExecutor("grape-warm-up");
-    /** The stores that were opened with a graph at startup, until their searches are warmed up. */
-    private final List<PointStore> coldStores = new CopyOnWriteArrayList<>();
-
     private final ThreadPoolExecutor pageExecutor;
     private final IndexSettings indexSettings;
     private final IndexingBackpressure backpressure;
     private final IndexBuilder builder;
     private final PayloadIndexer payloadIndexer = new PayloadIndexer();
     private final Map<Path, Quarantine> quarantines = new ConcurrentHashMap<>();
-    private final JoinableTask<Boolean> warmUp;
+    private final JoinableTask<Boolean> classLoading;
     private volatile boolean recovered;
     private volatile boolean running;
     private volatile boolean closing;
@@ -100,7 +94,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                 workload,
                 (long) indexSettings.backlogLimits().deferredMib() << 20,
                 (long) indexSettings.backlogLimits().duringSearchKib() << 10);
-        this.builder = new IndexBuilder(backpressure, new ScanWarmup(jitExecutor, () -> closing)::poll);
+        this.builder = new IndexBuilder(backpressure);
         this.directory = directory;
         this.budgetBytes = budgetBytes;
         this.nodeBudget = nodeBudget;
@@ -114,7 +108,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 CpuAffinity.unboundThreads("grape-pages"),
                 new ThreadPoolExecutor.DiscardPolicy());
-        this.warmUp = new JoinableTask<>(this::warmUpStores);
+        this.classLoading = new JoinableTask<>(this::loadClasses);
     }
 
     /** Creates a single-threaded executor whose thread exits when idle. */
@@ -129,7 +123,6 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     public void start() {
         try {
             DurableFile.createDirectories(directory);
-            VectorsWarmup.removeLeftovers(directory);
         } catch (IOException ex) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
@@ -138,44 +131,27 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                     ex);
         }
         nodeBudget.disk().refresh();
-        VectorsWarmup.initialize();
+        IdMap.registerShutdownHook();
+        var _ = Kernels.startProbe();
         builder.pause();
     }
 
     /**
-     * Starts warm-up and indexing in the background. Call after the checkpointed stores have been opened.
+     * Starts class loading and indexing in the background. Call after the checkpointed stores have been opened.
      *
      * @param finalTask task to run after all other startup work
      */
     public void startBackgroundTasks(Runnable finalTask) {
         running = true;
-        if (isWarmingUp()) {
-            jitExecutor.execute(this::warmUpSearches);
-        }
-        startupExecutor.execute(unlessClosing(warmUp));
-        startupExecutor.execute(unlessClosing(
-                () -> new VectorsWarmup(directory).warmUpKernels(indexSettings.enabled(), () -> closing)));
+        startupExecutor.execute(unlessClosing(classLoading));
         startupExecutor.execute(builder::resume);
         startupExecutor.execute(unlessClosing(finalTask));
-    }
-
-    private void warmUpSearches() {
-        try {
-            VectorsWarmup.warmUpSearches(coldStores, () -> closing);
-        } finally {
-            coldStores.clear();
-        }
-    }
-
-    /** Returns whether the code that searches the recovered graphs is still being compiled. Thread-safe. */
-    public boolean isWarmingUp() {
-        return !coldStores.isEmpty();
     }
 
     /** Starts preparing the collections for searches, and returns a thread-safe readiness check. */
     public BooleanSupplier prepareForSearches() {
         builder.expectSearches();
-        return () -> !isWarmingUp() && builder.isReadyForSearches();
+        return builder::isReadyForSearches;
     }
 
     private Runnable unlessClosing(Runnable task) {
@@ -186,7 +162,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         };
     }
 
-    /** Cancels warm-up and waits for other background tasks, so that the stores can be closed safely. */
+    /** Cancels startup work and waits for other background tasks, so that the stores can be closed safely. */
     @Override
     public void close() {
         closing = true;
@@ -194,7 +170,6 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         payloadIndexer.close();
         shutdownAndAwait(startupExecutor);
         shutdownAndAwait(idMapExecutor);
-        shutdownAndAwait(jitExecutor);
     }
 
     private void shutdownAndAwait(ThreadPoolExecutor executor) {
@@ -211,12 +186,12 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         }
     }
 
-    /** Warms up store creation, unless opening an existing store has done so. Returns whether the warm-up ran. */
-    private boolean warmUpStores() {
+    /** Loads the id map's classes, unless opening an existing store has done so. Returns whether it did. */
+    private boolean loadClasses() {
         if (recovered) {
             return false;
         }
-        new VectorsWarmup(directory).run();
+        IdMap.loadClasses();
         return true;
     }
 
@@ -225,9 +200,9 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         LockSupport.parkNanos(STARTUP_DELAY_NS);
     }
 
-    private void awaitWarmUp() {
+    private void awaitClasses() {
         try {
-            warmUp.join();
+            classLoading.join();
         } catch (CompletionException ex) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
@@ -250,7 +225,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                     ex);
         }
         return (collectionId, columns) -> {
-            awaitWarmUp();
+            awaitClasses();
             Path path = groupDirectory.resolve(Integer.toString(collectionId));
             PointStoreConfig config = config(path, collectionId, columns);
             // The manifest is saved by the group's checkpoints, so creating a store syncs nothing.
@@ -296,7 +271,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /**
-     * Opens a store without waiting for warm-up. Searches do not need it, and the first write waits for the store's
+     * Opens a store without waiting for class loading. Searches do not need it, and the first write waits for the store's
      * id map.
      */
     @Override
@@ -308,9 +283,6 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         recovered = true;
         VectorCollection collection = VectorCollection.open(
                 config, indexSettings.toConfig(), section.manifest(), running ? idMapExecutor : startupExecutor);
-        if (!running && collection.indexedRows() > 0) {
-            coldStores.add(collection.points());
-        }
         return register(path, collection);
     }
 }

@@ -9,7 +9,6 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DenseVectors;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,6 @@ final class ColumnIndex {
     private volatile @Nullable GraphIndexer indexer;
     private volatile IndexState state;
     private volatile boolean checkpointRequested;
-    private volatile BooleanSupplier isScanCompiled = () -> true;
     private boolean backlogWarningLogged;
 
     ColumnIndex(PointStore store, Column column, IndexConfig config, Consumer<VectorsException> corruptionHandler) {
@@ -64,7 +62,6 @@ final class ColumnIndex {
 
     private GraphIndexer openIndexer() {
         GraphIndexer opened = store.newIndexer(column.id(), config.graph().apply(column.dimension()));
-        opened.deferQuantizationUntil(() -> isScanCompiled.getAsBoolean());
         indexer = opened;
         state = IndexState.BUILDING;
         return opened;
@@ -127,11 +124,6 @@ final class ColumnIndex {
     @HotPath
     long backlogBytes() {
         return backlogRows() * DenseVectors.strideBytes(column);
-    }
-
-    /** See {@link GraphIndexer#deferQuantizationUntil}. */
-    void deferQuantizationUntil(BooleanSupplier condition) {
-        isScanCompiled = condition;
     }
 
     /** Calls {@link GraphIndexer#expectSearches} if there is a graph. */

@@ -4,7 +4,6 @@ import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -23,7 +22,6 @@ public final class IndexBuilder implements Agent {
     private static final int MAINTENANCE_NODES_PER_CYCLE = 4;
 
     private final IndexingPolicy policy;
-    private final BooleanSupplier isScanCompiled;
 
     /**
      * Copy-on-write. An array is used because a list iterator would allocate on every duty cycle until C2 compiles
@@ -48,16 +46,6 @@ public final class IndexBuilder implements Agent {
      * @param policy decides when indexing is deferred
      */
     public IndexBuilder(IndexingPolicy policy) {
-        this(policy, () -> true);
-    }
-
-    /**
-     * Creates a builder that quantizes no backlog until searches can scan it at full speed.
-     *
-     * @param isScanCompiled polled while a backlog needs quantizing; must not block
-     */
-    public IndexBuilder(IndexingPolicy policy, BooleanSupplier isScanCompiled) {
-        this.isScanCompiled = isScanCompiled;
         this.policy = policy;
     }
 
@@ -90,7 +78,6 @@ public final class IndexBuilder implements Agent {
     }
 
     private synchronized void addIndex(ColumnIndex index) {
-        index.deferQuantizationUntil(isScanCompiled);
         ColumnIndex[] updated = Arrays.copyOf(indexes, indexes.length + 1);
         updated[updated.length - 1] = index;
         indexes = updated;

@@ -235,8 +235,8 @@ final class BeamSearch {
             int found = addMatchingNeighbors(linksAddress(beam.node(next)), matches);
             int skipped = 0;
             for (int slot : slots) {
-                if (isInBounds(slot - 1) && !contains(matches, slot - 1)) {
-                    skippedLists[skipped++] = linksAddress(slot - 1);
+                if (isInBounds(NodeFiles.neighborOf(slot)) && !contains(matches, NodeFiles.neighborOf(slot))) {
+                    skippedLists[skipped++] = linksAddress(NodeFiles.neighborOf(slot));
                 }
             }
             edges += found + skipped;
@@ -254,16 +254,16 @@ final class BeamSearch {
     /** Adds the matching nodes of a list to the candidates, and returns their number, including visited ones. */
     @HotPath
     private int addMatchingNeighbors(long links, long[] matches) {
-        NodeFiles.readNeighbors(AddressSpace.ALL, links, slots);
+        NodeFiles.readSlots(AddressSpace.ALL, links, slots);
         int mask = 0;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = slots[slot] - 1;
+            int neighbor = NodeFiles.neighborOf(slots[slot]);
             if (isInBounds(neighbor)) {
                 mask |= (int) (matches[neighbor >>> 6] >>> neighbor & 1) << slot;
             }
         }
         for (int remaining = mask; remaining != 0; remaining &= remaining - 1) {
-            add(slots[Integer.numberOfTrailingZeros(remaining)] - 1);
+            add(NodeFiles.neighborOf(slots[Integer.numberOfTrailingZeros(remaining)]));
         }
         return Integer.bitCount(mask);
     }
@@ -421,10 +421,10 @@ final class BeamSearch {
     @HotPath
     private void collectUnvisitedNeighbors(int node) {
         ensureVisitedCapacity();
-        NodeFiles.readNeighbors(AddressSpace.ALL, linksAddress(node), slots);
+        NodeFiles.readSlots(AddressSpace.ALL, linksAddress(node), slots);
         int count = 0;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = slots[slot] - 1;
+            int neighbor = NodeFiles.neighborOf(slots[slot]);
             if (isInBounds(neighbor)) {
 
                 candidates[count] = neighbor;

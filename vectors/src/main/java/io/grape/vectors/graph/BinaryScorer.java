@@ -2,12 +2,13 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.BinaryDotProduct;
 import io.grape.vectors.kernel.Kernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.stream.LongStream;
 
 /**
  * Computes probabilistic lower bounds on squared distances from binary codes, so that distant candidates are pruned
@@ -35,6 +36,11 @@ final class BinaryScorer {
     /** Converts the query's relative quantization loss into the relative increase in an estimate's variance. */
     private static final double LOSS_WEIGHT = Math.PI / (Math.PI - 2);
 
+    /** The three bits of each level, 16 positions apart, so that one shift places them in all planes. */
+    private static final long[] SPREAD_BITS = LongStream.range(0, LEVELS)
+            .map(level -> Long.expand(level, 0x1_0001_0001L))
+            .toArray();
+
     private static final int FRACTION_BITS = 16;
     /** Distance of the bound below the estimate, in standard errors: a one-sided 95% confidence bound. */
     static final float BOUND_STANDARD_ERRORS = 1.65f;
@@ -47,7 +53,7 @@ final class BinaryScorer {
     /** The quantized query, zero-padded to a multiple of 64. */
     private final int[] levels;
 
-    private final long[] products = new long[NodeLayout.MAX_DEGREE];
+    private final int[] products = new int[NodeLayout.MAX_DEGREE];
     private final float[] bounds = new float[NodeLayout.MAX_DEGREE];
 
     private float querySquaredNorm;
@@ -77,10 +83,8 @@ final class BinaryScorer {
     void prepare(int[] query, float step, float squaredNorm) {
         float quantizedSquaredNorm = Math.max(1, dot(query, query));
         int sum = quantize(query, LEVEL_WIDTH * (float) Math.sqrt(quantizedSquaredNorm / query.length));
-        for (int plane = 0; plane < PLANES; plane++) {
-            for (int first = 0; first < query.length; first += Long.SIZE) {
-                planes.set(LONG, (long) plane * planeBytes + first / Byte.SIZE, packBitPlane(first, plane));
-            }
+        for (int first = 0; first < query.length; first += Long.SIZE) {
+            packBitPlanes(first);
         }
         // This scale makes the quantization error orthogonal to the query, so estimates are unbiased.
         float scale = quantizedSquaredNorm / Math.max(1, dot(query, levels));
@@ -114,17 +118,25 @@ final class BinaryScorer {
         return sum;
     }
 
-    /** Packs one bit from each of 64 quantized values into a word. */
+    /** Packs 64 quantized values into one word of each plane. */
     @HotPath
-    private long packBitPlane(int first, int plane) {
-        if (Kernels.isSimdEnabled()) {
-            return BinaryDotProduct.packBitPlane(levels, first, plane);
+    private void packBitPlanes(int first) {
+        long ones = 0;
+        long twos = 0;
+        long fours = 0;
+        for (int part = 0; part < Long.SIZE; part += Short.SIZE) {
+            long fields = 0;
+            for (int i = 0; i < Short.SIZE; i++) {
+                fields |= SPREAD_BITS[levels[first + part + i] & (LEVELS - 1)] << i;
+            }
+            ones |= (fields & 0xFFFF) << part;
+            twos |= ((fields >>> 16) & 0xFFFF) << part;
+            fours |= (fields >>> 32) << part;
         }
-        long bits = 0;
-        for (int i = 0; i < Long.SIZE; i++) {
-            bits |= ((levels[first + i] >>> plane) & 1L) << i;
-        }
-        return bits;
+        long offset = first / Byte.SIZE;
+        planes.set(LONG, offset, ones);
+        planes.set(LONG, offset + planeBytes, twos);
+        planes.set(LONG, offset + 2L * planeBytes, fours);
     }
 
     /**
@@ -156,13 +168,8 @@ final class BinaryScorer {
     @HotPath
     float[] lowerBounds(long[] addresses, int count, float standardErrors) {
         float errorMargin = standardErrors * queryError;
-        if (Kernels.isSimdEnabled()) {
-            BinaryDotProduct.compute(planes.address(), planeBytes, addresses, count, products);
-        } else {
-            for (int i = 0; i < count; i++) {
-                products[i] = scalarDotProduct(addresses[i]);
-            }
-        }
+        Arrays.fill(products, 0);
+        Kernels.bitPlanes(planes.address(), planeBytes, addresses, count, products);
         for (int i = 0; i < count; i++) {
             float product = productScale * (products[i] - halfLevelSum);
             long factorAddress = AddressSpace.bounded(addresses[i] + factorOffset);
@@ -176,24 +183,6 @@ final class BinaryScorer {
                             - errorMargin * AddressSpace.ALL.get(FLOAT, factorAddress + 4);
         }
         return bounds;
-    }
-
-    /** Returns the dot product of the quantized query and the binary code at the given address. */
-    @HotPath
-    private long scalarDotProduct(long code) {
-        long total = 0;
-        for (int offset = 0; offset < planeBytes; offset += Long.BYTES) {
-            long signs = AddressSpace.ALL.get(LONG, code + offset);
-            long sum = -andBitCount(signs, offset + 2L * planeBytes);
-            sum = 2 * sum + andBitCount(signs, offset + (long) planeBytes);
-            total += 2 * sum + andBitCount(signs, offset);
-        }
-        return total;
-    }
-
-    @HotPath
-    private long andBitCount(long signs, long plane) {
-        return Long.bitCount(signs & planes.get(LONG, plane));
     }
 
     /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */

@@ -2,11 +2,9 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.Int4DotProduct;
 import io.grape.vectors.kernel.Kernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import org.agrona.BitUtil;
 
@@ -147,18 +145,7 @@ final class NodeDistances {
 
     @HotPath
     private int dot(long first, long second) {
-        if (Kernels.isSimdEnabled()) {
-            return Int4DotProduct.ofCodes(first, second, mask.address(), (int) mask.byteSize());
-        }
-        int sum = 0;
-        for (int offset = 0; offset < layout.words() * Short.BYTES; offset += Long.BYTES) {
-            long a = AddressSpace.ALL.get(ValueLayout.JAVA_LONG, first + offset)
-                    & mask.get(ValueLayout.JAVA_LONG, offset);
-            for (long b = AddressSpace.ALL.get(ValueLayout.JAVA_LONG, second + offset); a != 0; a >>>= 4, b >>>= 4) {
-                sum += (int) ((a & 15) * (b & 15));
-            }
-        }
-        return sum;
+        return Kernels.int4Pair(first, second, mask.address(), (int) mask.byteSize());
     }
 
     /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */

@@ -3,8 +3,6 @@ package io.grape.vectors.graph;
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.platform.NativeMemory;
-import io.grape.vectors.graph.simd.NeighborCopyKernel;
-import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
@@ -166,14 +164,22 @@ final class NodeFiles implements AutoCloseable {
      */
     @HotPath
     static void readNeighbors(MemorySegment memory, long links, int[] dest) {
-        if (Kernels.isSimdEnabled()) {
-            NeighborCopyKernel.copy(memory, links, dest, NodeLayout.MAX_DEGREE);
-        } else {
-            MemorySegment.copy(memory, INT, links, dest, 0, NodeLayout.MAX_DEGREE);
-            for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
-                dest[slot] &= ~EVICTABLE;
-            }
+        readSlots(memory, links, dest);
+        for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
+            dest[slot] &= ~EVICTABLE;
         }
+    }
+
+    /** Like {@link #readNeighbors}, but saves a pass by leaving each value to be decoded with {@link #neighborOf}. */
+    @HotPath
+    static void readSlots(MemorySegment memory, long links, int[] dest) {
+        MemorySegment.copy(memory, INT, links, dest, 0, NodeLayout.MAX_DEGREE);
+    }
+
+    /** Returns the id in the value of a slot, which may be corrupt, or -1 if the slot is empty. */
+    @HotPath
+    static int neighborOf(int value) {
+        return (value & ~EVICTABLE) - 1;
     }
 
     /**

@@ -2,7 +2,6 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.Int4DotProduct;
 import io.grape.vectors.kernel.Kernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -30,7 +29,6 @@ final class QuantizedScorer {
     private static final int SIMD_BYTES = Kernels.vectorBytes();
     private static final int LANES = SIMD_BYTES / Short.BYTES;
     private static final int NIBBLES = 4;
-    private static final int NIBBLE_MASK = 15;
     private static final int QUERY_LEVELS = 127;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT.withOrder(ORDER);
@@ -47,10 +45,9 @@ final class QuantizedScorer {
     private final int words;
     private final MemorySegment weights;
     private final int[] quantizedQuery;
-    /** Weights for a code word shifted to each nibble, in the form that {@link Int4DotProduct} requires. */
+    /** Weights for a code word shifted to each nibble, in the form that {@link Kernels#int4Query} requires. */
     private final short[] shiftedWeights;
 
-    private final short[] codeWords;
     private final long[] addresses = new long[NodeLayout.MAX_DEGREE + 1];
     private final int[] sums = new int[NodeLayout.MAX_DEGREE + 1];
     private final float unitVariance;
@@ -78,7 +75,6 @@ final class QuantizedScorer {
         this.weights = arena.allocate((long) NIBBLES * simdBlocks * SIMD_BYTES, 64);
         this.quantizedQuery = new int[layout.paddedDimension()];
         this.shiftedWeights = new short[layout.paddedDimension()];
-        this.codeWords = new short[words];
         this.unitVariance = RaBitQEncoder.STANDARD_ERROR * RaBitQEncoder.STANDARD_ERROR / layout.paddedDimension();
         this.binaryScorer = new BinaryScorer(layout, arena);
     }
@@ -155,36 +151,11 @@ final class QuantizedScorer {
         int remaining = hasBinaryCode && threshold < Float.POSITIVE_INFINITY
                 ? binaryScorer.retainCompetitive(candidates, addresses, count, threshold, standardErrors)
                 : count;
-        if (!Kernels.isSimdEnabled()) {
-            sumScalar(remaining);
-        } else if (simdBlocks == 1) {
-            Int4DotProduct.singleBlock(weights.address(), addresses, quantizedOffset, remaining, sums);
-        } else {
-            Int4DotProduct.multiBlock(weights.address(), simdBlocks, addresses, quantizedOffset, remaining, sums);
-        }
+        Kernels.int4Query(weights.address(), simdBlocks * SIMD_BYTES, addresses, quantizedOffset, remaining, sums);
         for (int i = 0; i < remaining; i++) {
             estimates[i] = innerProduct ? negatedProduct(addresses[i], sums[i]) : distance(addresses[i], sums[i]);
         }
         return remaining;
-    }
-
-    /** Scalar fallback, used while SIMD is not enabled. */
-    @HotPath
-    private void sumScalar(int count) {
-        short[] packedWords = codeWords;
-        int[] query = quantizedQuery;
-        for (int i = 0; i < count; i++) {
-            MemorySegment.copy(AddressSpace.ALL, SHORT, addresses[i] + quantizedOffset, packedWords, 0, words);
-            int sum = 0;
-            for (int word = 0; word < words; word++) {
-                int packed = packedWords[word];
-                sum += (packed & NIBBLE_MASK) * query[word]
-                        + ((packed >> 4) & NIBBLE_MASK) * query[words + word]
-                        + ((packed >> 8) & NIBBLE_MASK) * query[2 * words + word]
-                        + ((packed >> 12) & NIBBLE_MASK) * query[3 * words + word];
-            }
-            sums[i] = sum;
-        }
     }
 
     @HotPath

@@ -1,14 +1,12 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.QuantizationKernel;
-import io.grape.vectors.kernel.Kernels;
 
 /**
  * Scalar-quantizes a query to integers. Stateless.
  *
  * <p>Adding {@code 1.5 * 2^23} to a float discards its fraction and leaves the value, rounded half to even, in the
- * low mantissa bits. Scalar and SIMD code give the same result, so estimates do not depend on the hardware.
+ * low mantissa bits.
  */
 final class QueryQuantizer {
     private static final float MAGIC = 0x1.8p23f;
@@ -23,14 +21,11 @@ final class QueryQuantizer {
      */
     @HotPath
     static int quantize(float[] query, float inverseStep, int[] levels) {
-        int bound = 0;
-        int sum = 0;
-        if (Kernels.isSimdEnabled()) {
-            bound = QuantizationKernel.loopBound(query.length);
-            sum = QuantizationKernel.quantize(query, bound, inverseStep, MAGIC, levels);
-        }
-        for (int i = bound; i < query.length; i++) {
+        for (int i = 0; i < query.length; i++) {
             levels[i] = Float.floatToRawIntBits(query[i] * inverseStep + MAGIC) - MAGIC_BITS;
+        }
+        int sum = 0;
+        for (int i = 0; i < query.length; i++) {
             sum += levels[i];
         }
         return sum;

@@ -1,7 +1,6 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.HadamardKernel;
 import io.grape.vectors.kernel.Kernels;
 import java.util.SplittableRandom;
 
@@ -44,40 +43,11 @@ final class Rotation {
         }
     }
 
-    /**
-     * Applies the Walsh-Hadamard transform. The SIMD path runs butterflies within registers first, then across
-     * registers.
-     */
     @HotPath
     private void hadamard(float[] vector, int start) {
-        int half = 1;
-        if (Kernels.isSimdEnabled() && transformSize >= HadamardKernel.lanes()) {
-            for (int level = 0; half < HadamardKernel.lanes(); level++) {
-                HadamardKernel.lanes(vector, start, transformSize, level);
-                half <<= 1;
-            }
-            for (; half < transformSize; half <<= 1) {
-                HadamardKernel.butterflyAcrossVectors(vector, start, transformSize, half);
-            }
-        } else {
-            for (; half < transformSize; half <<= 1) {
-                for (int block = start; block < start + transformSize; block += half << 1) {
-                    butterfly(vector, block, half);
-                }
-            }
-        }
+        Kernels.hadamard(vector, start, transformSize);
         for (int i = start; i < start + transformSize; i++) {
             vector[i] *= scale;
-        }
-    }
-
-    @HotPath
-    private static void butterfly(float[] vector, int block, int half) {
-        for (int i = block; i < block + half; i++) {
-            float a = vector[i];
-            float b = vector[i + half];
-            vector[i] = a + b;
-            vector[i + half] = a - b;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Metric;
 import java.lang.foreign.MemorySegment;
 
@@ -19,6 +20,9 @@ final class RowSpace {
 
     /** Maximum rounding error in the squared norm of a float16 unit vector. */
     private static final float UNIT_TOLERANCE = 0.002f;
+
+    /** Smallest squared norm for which the inverted vector can be squared without overflow. */
+    private static final float MIN_SQUARED_NORM = 1e-36f;
 
     private final RowVectors rows;
     private final Metric metric;
@@ -46,7 +50,9 @@ final class RowSpace {
         if (!scaled) {
             return 1;
         }
-        float inverseSquaredNorm = RowDistance.inversionScale(right.decode(rows.address(row)), floatBytes);
+        long vector = right.decode(rows.address(row));
+        float squaredNorm = Kernels.dot(vector, vector, floatBytes);
+        float inverseSquaredNorm = squaredNorm < MIN_SQUARED_NORM ? 0 : 1 / squaredNorm;
         return metric == Metric.DOT ? inverseSquaredNorm : (float) Math.sqrt(inverseSquaredNorm);
     }
 
@@ -66,9 +72,9 @@ final class RowSpace {
     float distanceFrom(long vector, float vectorScale, long row, float rowScale) {
         long other = right.decode(row);
         if (metric == Metric.MANHATTAN) {
-            return RowDistance.manhattan(vector, other, floatBytes);
+            return Kernels.manhattanDistance(vector, other, floatBytes);
         }
-        float distance = RowDistance.squared(vector, vectorScale, other, rowScale, floatBytes);
+        float distance = Kernels.squaredDistance(vector, vectorScale, other, rowScale, floatBytes);
         // A zero vector is at distance 1 from all unit vectors, but its cosine of 0 corresponds to distance 2.
         return metric == Metric.COSINE && Math.abs(distance - 1) < UNIT_TOLERANCE && (isZero(vector) || isZero(other))
                 ? 2
@@ -78,7 +84,7 @@ final class RowSpace {
     /** Returns the dot product of a padded float32 vector and an unscaled row. */
     @HotPath
     float dot(long vector, long row) {
-        return RowDistance.dot(vector, right.decode(row), floatBytes);
+        return Kernels.dot(vector, right.decode(row), floatBytes);
     }
 
     /** Returns what {@link #distanceFrom} adds to the row's squared Euclidean distances. */
@@ -89,7 +95,7 @@ final class RowSpace {
 
     @HotPath
     private boolean isZero(long vector) {
-        return RowDistance.dot(vector, vector, floatBytes) == 0;
+        return Kernels.dot(vector, vector, floatBytes) == 0;
     }
 
     /** Copies a row's point into an array that is no longer than the padded vector. */

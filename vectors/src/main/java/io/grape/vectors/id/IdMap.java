@@ -138,6 +138,13 @@ public final class IdMap implements AutoCloseable {
         PriorityHook.add(0, () -> {});
     }
 
+    /** Loads Chronicle Map's classes, which would otherwise delay the first store. Thread-safe. */
+    public static void loadClasses() {
+        try (var map = IdTable.create(1 << 10).map()) {
+            map.put(new PointKey(), new RowEntry());
+        }
+    }
+
     /**
      * Performs a bounded amount of resize work, if any is due. The writer calls this before each operation, while the
      * map and the rows are consistent.

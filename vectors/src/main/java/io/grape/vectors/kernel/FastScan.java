@@ -20,60 +20,56 @@ import java.nio.ByteOrder;
  * </pre>
  *
  * <p>A query's lookup table has 16 bytes per group. Entry i is the sum of the query values selected by the bits of i,
- * quantized to 0..63. Blocks and tables are off-heap. Implementations are stateless and thread-safe.
+ * quantized to 0..63. Blocks and tables are off-heap. {@link Kernels#fastScan} scans them. Stateless.
  */
-public interface FastScan {
+public final class FastScan {
     /** Number of rows per block. */
-    int BLOCK_ROWS = 32;
+    public static final int BLOCK_ROWS = 32;
 
     /** Number of dimensions per group. */
-    int GROUP_DIMENSIONS = 4;
+    public static final int GROUP_DIMENSIONS = 4;
 
     /** Size of a group, both in a block and in a lookup table. */
-    int GROUP_BYTES = 16;
+    public static final int GROUP_BYTES = 16;
 
     /** The group count is padded to a multiple of this, the number processed per iteration at the widest SIMD width. */
-    int GROUP_MULTIPLE = 16;
+    public static final int GROUP_MULTIPLE = 16;
 
     /** Maximum table entry, chosen so that the sum of four fits in a byte. */
-    int MAX_ENTRY = 63;
+    public static final int MAX_ENTRY = 63;
 
     /** Layout for writing eight table entries at once, lowest byte first. */
-    ValueLayout.OfLong ENTRIES = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout.OfLong ENTRIES =
+            ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    /**
-     * Sums the table entries selected by each row's code.
-     *
-     * @param out receives an unsigned 16-bit sum per row, at index {@code block * 32 + row}
-     */
-    void scan(MemorySegment table, MemorySegment blocks, long blocksOffset, int groups, int blockCount, short[] out);
+    private FastScan() {}
 
     /** Returns the padded number of groups for the given dimension. */
-    static int groupCount(int dimension) {
+    public static int groupCount(int dimension) {
         int alignment = GROUP_DIMENSIONS * GROUP_MULTIPLE;
         return (dimension + alignment - 1) / alignment * GROUP_MULTIPLE;
     }
 
     /** Returns the size of a block. */
-    static int blockBytes(int dimension) {
+    public static int blockBytes(int dimension) {
         return groupCount(dimension) * GROUP_BYTES;
     }
 
     /** Returns the index of the byte within each group that holds a row's nibble. */
     @HotPath
-    static int byteOfRow(int row) {
+    public static int byteOfRow(int row) {
         return 2 * (row % 8) + row / 8 % 2;
     }
 
     /** Returns the bit offset of a row's nibble within its byte. */
     @HotPath
-    static int shiftOfRow(int row) {
+    public static int shiftOfRow(int row) {
         return row < BLOCK_ROWS / 2 ? 0 : GROUP_DIMENSIONS;
     }
 
     /** Sets one bit of a row's code. The block must have been zero-initialized. */
     @HotPath
-    static void setBit(MemorySegment blocks, long block, int row, int component) {
+    public static void setBit(MemorySegment blocks, long block, int row, int component) {
         long position = block + (long) (component / GROUP_DIMENSIONS) * GROUP_BYTES + byteOfRow(row);
         int bit = component % GROUP_DIMENSIONS + shiftOfRow(row);
         int bits = blocks.get(ValueLayout.JAVA_BYTE, position) | 1 << bit;
@@ -87,7 +83,7 @@ public interface FastScan {
      * @param result receives the step at index 0 and the offset at index 1
      */
     @HotPath
-    static void writeTable(float[] query, MemorySegment table, float[] result) {
+    public static void writeTable(float[] query, MemorySegment table, float[] result) {
         float range = 0;
         float offset = 0;
         for (int first = 0; first < query.length; first += GROUP_DIMENSIONS) {

@@ -1,84 +1,197 @@
 package io.grape.vectors.kernel;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import io.grape.platform.HotPath;
-import java.lang.management.ManagementFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.BitUtil;
 
 /**
- * Selects the SIMD or the scalar kernels, once per process. Thread-safe.
+ * Computes distances and dot products with the fastest implementation that is ready. Results do not depend on which one
+ * that is. Floating-point sums do depend on the CPU's SIMD width and on whether it has fused multiply-add.
  *
- * <p>SIMD requires {@code --add-modules=jdk.incubator.vector} and the C2 compiler. Without C2, the Vector API is much
- * slower than scalar code.
+ * <p>Arguments of type {@code long} are unchecked addresses in {@link io.grape.platform.AddressSpace#ALL}. Rows are
+ * little-endian float32, zero-padded to {@link #strideBytes}, which avoids a slow masked tail loop. Thread-safe.
  */
 public final class Kernels {
-    private static final Logger LOGGER = LoggerFactory.getLogger(Kernels.class);
-    private static final String MODULE = "jdk.incubator.vector";
-    private static final int MIN_VECTOR_BITS = 128;
-    private static final boolean HAS_MODULE =
-            ModuleLayer.boot().findModule(MODULE).isPresent();
+    /** Rows are aligned and zero-padded to a multiple of this size. */
+    public static final int ROW_ALIGNMENT_BYTES = 64;
 
-    private static final int VECTOR_BITS = HAS_MODULE ? Species.BITS : Long.SIZE;
+    /** The bulk methods take a multiple of this many rows. */
+    public static final int ROWS_PER_ITERATION = 4;
 
-    private static final DistanceKernel DISTANCE_KERNEL = choose(HAS_MODULE);
-
-    private static volatile boolean simdEnabled = !(DISTANCE_KERNEL instanceof ScalarKernel);
+    static final int DOT = 0;
+    static final int SQUARED = 1;
+    static final int MANHATTAN = 2;
 
     private Kernels() {}
 
-    /** Returns the distance kernel of this process. */
-    public static DistanceKernel distanceKernel() {
-        return DISTANCE_KERNEL;
+    /**
+     * Gets the SIMD kernels compiled in the background. Only the first call in a process starts any work.
+     *
+     * @return completes with whether every kernel uses SIMD; only measurements need to wait for it
+     */
+    public static CompletableFuture<Boolean> startProbe() {
+        return KernelProbe.RESULT;
     }
 
-    /** Returns whether the graph and quantization loops use the Vector API. */
+    /** Returns whether the JVM has the Vector API and the C2 compiler. The answer never changes. */
+    public static boolean isSimdSupported() {
+        return SimdSupport.UNSUPPORTED_REASON == null;
+    }
+
+    /** Returns the SIMD width in bytes: 16, 32 or 64. */
+    public static int vectorBytes() {
+        return SimdSupport.VECTOR_BYTES;
+    }
+
+    /** Returns the padded size of a row. */
+    public static int strideBytes(int dimension) {
+        return BitUtil.align(dimension * Float.BYTES, ROW_ALIGNMENT_BYTES);
+    }
+
+    /** Returns the dot product of two rows. */
     @HotPath
-    public static boolean isSimdEnabled() {
-        return simdEnabled;
+    public static float dot(long a, long b, int strideBytes) {
+        return row(DOT, a, 1, b, 1, strideBytes);
+    }
+
+    /** Returns the squared Euclidean distance between two rows. */
+    @HotPath
+    public static float squaredDistance(long a, long b, int strideBytes) {
+        return row(SQUARED, a, 1, b, 1, strideBytes);
+    }
+
+    /** Returns {@code |aScale * a - bScale * b|^2}, which is exactly symmetric, and 0 for equal operands. */
+    @HotPath
+    public static float squaredDistance(long a, float aScale, long b, float bScale, int strideBytes) {
+        return row(SQUARED, a, aScale, b, bScale, strideBytes);
+    }
+
+    /** Returns the Manhattan distance between two rows. */
+    @HotPath
+    public static float manhattanDistance(long a, long b, int strideBytes) {
+        return row(MANHATTAN, a, 1, b, 1, strideBytes);
+    }
+
+    @HotPath
+    private static float row(int operation, long a, float aScale, long b, float bScale, int bytes) {
+        try {
+            return (float) Kernel.ROW.selected().invokeExact(operation, a, aScale, b, bScale, bytes);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /** Computes {@link #dot} for consecutive rows, a multiple of {@link #ROWS_PER_ITERATION}. */
+    @HotPath
+    public static void dots(long query, long rows, int strideBytes, int rowCount, float[] out) {
+        fourRows(true, query, rows, strideBytes, rowCount, out);
+    }
+
+    /** Computes {@link #squaredDistance(long, long, int)} for consecutive rows, a multiple of {@link #ROWS_PER_ITERATION}. */
+    @HotPath
+    public static void squaredDistances(long query, long rows, int strideBytes, int rowCount, float[] out) {
+        fourRows(false, query, rows, strideBytes, rowCount, out);
+    }
+
+    @HotPath
+    private static void fourRows(boolean isDot, long query, long rows, int bytes, int rowCount, float[] out) {
+        try {
+            Kernel.FOUR_ROWS.selected().invokeExact(isDot, query, rows, bytes, rowCount / ROWS_PER_ITERATION, out);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
     }
 
     /**
-     * Switches the graph and quantization loops to their scalar versions and back, so that tests can compare the two.
+     * Computes the dot products of a quantized query with 4-bit codes.
+     *
+     * <p>Each SIMD vector of 16-bit code words has four consecutive SIMD vectors of weights, one per nibble. Nibbles are
+     * not masked: a shifted word still contains the next nibble multiplied by 16, and the next weight must be reduced to
+     * compensate. Intermediate overflows cancel out if any eight true products sum to a 16-bit value.
+     *
+     * @param bytes size of a code, a multiple of {@link #vectorBytes}
+     * @param codes addresses to which {@code offset} is added, with capacity for {@code count + 1}
+     * @param sums receives one dot product per code, with capacity for {@code count + 1}
      */
-    public static void useScalarLoops(boolean scalar) {
-        simdEnabled = !scalar && !(DISTANCE_KERNEL instanceof ScalarKernel);
-    }
-
-    /** Returns the SIMD register width in bytes. */
     @HotPath
-    public static int vectorBytes() {
-        return VECTOR_BITS / Byte.SIZE;
-    }
-
-    /** Returns a scanner for binary codes. */
-    public static FastScan fastScan() {
-        return DISTANCE_KERNEL instanceof ScalarKernel ? new ScalarFastScan() : new PanamaFastScan();
-    }
-
-    static DistanceKernel choose(boolean hasModule) {
-        if (!hasModule) {
-            return scalar("start the JVM with --add-modules=" + MODULE + " to enable SIMD");
+    public static void int4Query(long weights, int bytes, long[] codes, int offset, int count, int[] sums) {
+        // Codes are scored in pairs.
+        codes[count] = codes[0];
+        try {
+            Kernel.INT4_QUERY.selected().invokeExact(weights, bytes, codes, offset, count, sums);
+        } catch (Throwable e) {
+            throw unchecked(e);
         }
-        if (!isC2Enabled()) {
-            return scalar("the C2 compiler is disabled");
-        }
-        if (VECTOR_BITS < MIN_VECTOR_BITS || vectorBytes() > DistanceKernel.ROW_ALIGNMENT_BYTES) {
-            return scalar("a SIMD width of " + VECTOR_BITS + " bits is not supported");
-        }
-        LOGGER.info("Using SIMD kernels: bits={}", PanamaKernel.bits());
-        return new PanamaKernel();
     }
 
-    private static DistanceKernel scalar(String reason) {
-        LOGGER.warn("Using scalar kernels: {}", reason);
-        return new ScalarKernel();
+    /**
+     * Returns the dot product of the levels of two 4-bit codes.
+     *
+     * @param mask clears the bytes after the end of a code
+     * @param bytes size of the mask, a multiple of {@link #vectorBytes}
+     */
+    @HotPath
+    public static int int4Pair(long first, long second, long mask, int bytes) {
+        try {
+            return (int) Kernel.INT4_PAIR.selected().invokeExact(first, second, mask, bytes);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
     }
 
-    private static boolean isC2Enabled() {
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        return jvm == null
-                || (jvm.getVMOption("UseCompiler").getValue().equals("true")
-                        && jvm.getVMOption("TieredStopAtLevel").getValue().equals("4"));
+    /**
+     * Adds to {@code products} the dot product of a 3-bit query with each binary code.
+     *
+     * @param planes the query's three two's complement bit planes, least significant first
+     * @param planeBytes size of a plane, a multiple of {@link #vectorBytes}
+     */
+    @HotPath
+    public static void bitPlanes(long planes, int planeBytes, long[] codes, int count, int[] products) {
+        try {
+            Kernel.BIT_PLANES.selected().invokeExact(planes, planeBytes, codes, count, products);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /** Applies the unnormalized Walsh-Hadamard transform in place to a range whose size is a power of two. */
+    @HotPath
+    public static void hadamard(float[] vector, int start, int size) {
+        if (size < SimdSupport.VECTOR_BYTES / Float.BYTES) {
+            ArrayKernels.hadamard(vector, start, size);
+            return;
+        }
+        try {
+            Kernel.HADAMARD.selected().invokeExact(vector, start, size);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /**
+     * Sums the table entries that each row of consecutive {@link FastScan} blocks selects.
+     *
+     * @param out receives an unsigned 16-bit sum per row, at index {@code block * 32 + row}
+     */
+    @HotPath
+    public static void fastScan(long table, long blocks, int groups, int blockCount, short[] out) {
+        int bytes = groups * FastScan.GROUP_BYTES;
+        for (int block = 0; block < blockCount; block++) {
+            try {
+                Kernel.FAST_SCAN
+                        .selected()
+                        .invokeExact(table, blocks + (long) block * bytes, bytes, out, block * FastScan.BLOCK_ROWS);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        }
+    }
+
+    /** Method handles declare {@code Throwable}, but no kernel throws a checked exception. */
+    static RuntimeException unchecked(Throwable failure) {
+        if (failure instanceof Error error) {
+            throw error;
+        }
+        return (RuntimeException) failure;
     }
 }

@@ -1,9 +1,9 @@
 /**
- * SIMD and scalar kernels that compute distances between one query and many rows. {@link Kernels} selects the
- * implementation.
+ * The inner loops of searching and indexing, and the only code that uses the Vector API. Start reading at
+ * {@link Kernels}, which any thread may call.
  *
- * <p>Kernels are stateless and thread-safe, and operate on raw memory. Rows and queries are zero-padded to
- * {@link io.grape.vectors.kernel.DistanceKernel#ROW_ALIGNMENT_BYTES}, which avoids a slow masked tail loop.
+ * <p>Each kernel has two implementations with bit-identical results. Calls go to the one in {@code ArrayKernels} until
+ * {@code KernelProbe}, on its own thread, finds that C2 has compiled the one in {@code SimdKernels}.
  */
 @NullMarked
 package io.grape.vectors.kernel;

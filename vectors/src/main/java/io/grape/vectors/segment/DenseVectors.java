@@ -4,7 +4,7 @@ import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.platform.NativeMemory;
 import io.grape.platform.RowHash;
-import io.grape.vectors.kernel.DistanceKernel;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import java.lang.foreign.MemorySegment;
@@ -58,7 +58,7 @@ public final class DenseVectors {
     /** Returns the size of a padded vector. */
     @HotPath
     public static int strideBytes(Column column) {
-        return BitUtil.align(column.vectorBytes(), DistanceKernel.ROW_ALIGNMENT_BYTES);
+        return BitUtil.align(column.vectorBytes(), Kernels.ROW_ALIGNMENT_BYTES);
     }
 
     /** Returns the first row that has a slot. */

@@ -1,7 +1,6 @@
 package io.grape.vectors.unindexed;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.CentroidKernel;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -27,7 +26,7 @@ final class Centroids {
     private final RowReader rows;
     private final int rowCount;
     private final int sampleSize;
-    private final float[] coordinates;
+    private final float[][] coordinates;
 
     /** Per-cluster coordinate sums, released when training ends. */
     private float[] sums;
@@ -52,21 +51,21 @@ final class Centroids {
      * Initializes the centroids from random rows.
      *
      * @param rowCount number of rows to sample from
-     * @param dimension number of vector dimensions
+     * @param dimension number of vector dimensions, which must be even
      */
     Centroids(RowReader rows, int rowCount, int dimension) {
         this.rows = rows;
         this.rowCount = rowCount;
         this.sampleSize = Math.clamp(rowCount / SAMPLE_DIVISOR, 4 * COUNT, MAX_SAMPLE_SIZE);
-        this.coordinates = new float[dimension * COUNT];
-        this.sums = new float[coordinates.length];
+        this.coordinates = new float[dimension][COUNT];
+        this.sums = new float[dimension * COUNT];
         this.vector = new float[dimension];
         this.sampleRandom = new SplittableRandom(rowCount);
         SplittableRandom initRandom = new SplittableRandom(~rowCount);
         for (int centroid = 0; centroid < COUNT; centroid++) {
             rows.read(initRandom.nextInt(rowCount), vector);
             for (int i = 0; i < dimension; i++) {
-                coordinates[i * COUNT + centroid] = vector[i];
+                coordinates[i][centroid] = vector[i];
             }
         }
     }
@@ -102,9 +101,11 @@ final class Centroids {
 
     /** Moves each centroid to the mean of its assigned rows. Centroids of empty clusters are unchanged. */
     private void updateCentroids() {
-        for (int i = 0; i < coordinates.length; i++) {
+        for (int i = 0; i < sums.length; i++) {
             int count = counts[i % COUNT];
-            coordinates[i] = count == 0 ? coordinates[i] : sums[i] / count;
+            if (count > 0) {
+                coordinates[i / COUNT][i % COUNT] = sums[i] / count;
+            }
         }
         Arrays.fill(sums, 0);
         Arrays.fill(counts, 0);
@@ -114,19 +115,33 @@ final class Centroids {
     }
 
     /**
-     * Computes the squared distance from the query to each centroid.
+     * Computes the squared distance from the query to each centroid. Sums differences, because dot products lose all
+     * precision in a tight cluster far from the origin.
      *
      * @param dest receives {@link #COUNT} scores
      */
     @HotPath
     void score(float[] query, float[] dest) {
-        CentroidKernel.score(query, coordinates, dest);
+        Arrays.fill(dest, 0);
+        for (int i = 0; i < query.length; i += 2) {
+            addSquares(coordinates[i], query[i], coordinates[i + 1], query[i + 1], dest);
+        }
+    }
+
+    /** Adds two dimensions to every distance, in a loop that C2 vectorizes. */
+    @HotPath
+    private static void addSquares(float[] xs, float x, float[] ys, float y, float[] dest) {
+        for (int centroid = 0; centroid < COUNT; centroid++) {
+            float dx = xs[centroid] - x;
+            float dy = ys[centroid] - y;
+            dest[centroid] += dx * dx + dy * dy;
+        }
     }
 
     /** Returns coordinate {@code i} of a centroid. */
     @HotPath
     float coordinate(int centroid, int i) {
-        return coordinates[i * COUNT + centroid];
+        return coordinates[i][centroid];
     }
 
     /** Returns the nearest centroid, overwriting the given array with the scores. */

@@ -13,7 +13,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,11 +180,10 @@ public final class UnindexedCodes {
      *
      * @param indexedRows number of rows covered by the graph
      * @param limit maximum number of rows to encode
-     * @param isScanCompiled asked only if there are rows to encode, which wait until it returns true
      */
-    public void doWork(int indexedRows, int limit, BooleanSupplier isScanCompiled) {
+    public void doWork(int indexedRows, int limit) {
         // The quantization transform does not exist until the first row is indexed.
-        if (!enabled || !Kernels.isSimdEnabled() || indexedRows == 0) {
+        if (!enabled || !Kernels.isSimdSupported() || indexedRows == 0) {
             return;
         }
         int end = (int) Math.min(rows.rowCount(), (long) indexedRows + MAX_ROWS);
@@ -194,9 +192,6 @@ public final class UnindexedCodes {
                 window = EMPTY;
                 successor = null;
             }
-            return;
-        }
-        if (!isScanCompiled.getAsBoolean()) {
             return;
         }
         if (centroids == null || end / RETRAIN_GROWTH_FACTOR >= centroids.rowCount()) {

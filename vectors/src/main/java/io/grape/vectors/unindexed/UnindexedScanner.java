@@ -4,13 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
-import io.grape.vectors.graph.simd.LowerBoundFilter;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.query.WorkMeter;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the unindexed rows that may be within a given distance of a query. It prunes in three stages of increasing
@@ -68,8 +66,6 @@ public final class UnindexedScanner implements AutoCloseable {
     private final int[] selectedIndexes = new int[UnindexedCodes.Chunk.ROWS];
     private final int[] candidates = new int[BATCH_ROWS + UnindexedCodes.Chunk.ROWS];
     private final CentroidQueue centroidQueue = new CentroidQueue();
-    /** Created lazily, when there are first codes to scan. */
-    private @Nullable FastScan kernel;
 
     private UnindexedCodes.Window window;
     private WorkMeter meter = WorkMeter.UNLIMITED;
@@ -207,19 +203,19 @@ public final class UnindexedScanner implements AutoCloseable {
         scannedRows = Math.min(scannedRows + count - first, scannedRowsLimit);
         meter.charge((long) count * codes.groupCount());
         int blocks = Math.ceilDiv(count, FastScan.BLOCK_ROWS);
-        kernel().scan(table, codeChunk.blocks, 0, codes.groupCount(), blocks, sums);
+        Kernels.fastScan(table.address(), codeChunk.blocks.address(), codes.groupCount(), blocks, sums);
         float variance = BINARY_VARIANCE * centroidDistance + ROUNDING_VARIANCE * codes.groupCount() * scale * scale;
         int selectedCount = LowerBoundFilter.select(
                 sums,
                 codeChunk.offsets,
                 codeChunk.factors,
-                blocks * FastScan.BLOCK_ROWS,
+                count,
                 scale,
                 shift + standardErrors * (float) Math.sqrt(variance),
                 threshold - centroidDistance + CANCELLATION_TOLERANCE * querySquaredNorm,
                 selectedIndexes);
         int candidateCount = initialCount;
-        for (int i = 0; i < selectedCount && selectedIndexes[i] < count; i++) {
+        for (int i = 0; i < selectedCount; i++) {
             int row = codeChunk.rows[selectedIndexes[i]];
             candidates[candidateCount] = row;
             // Skip rows outside [from, end). Branchless, because the JIT would compile a rarely taken branch as an
@@ -227,18 +223,6 @@ public final class UnindexedScanner implements AutoCloseable {
             candidateCount += ((from - 1 - row) & (row - end)) >>> (Integer.SIZE - 1);
         }
         return candidateCount;
-    }
-
-    @HotPath
-    private FastScan kernel() {
-        FastScan fastScan = kernel;
-        return fastScan == null ? createKernel() : fastScan;
-    }
-
-    private FastScan createKernel() {
-        FastScan fastScan = Kernels.fastScan();
-        kernel = fastScan;
-        return fastScan;
     }
 
     /** Returns candidate {@code i} from the last call to {@link #nextCandidates}. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.platform.AddressSpace;
 import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
+import io.grape.vectors.kernel.ForcedKernels;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.segment.DiskBudget;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
-import java.util.function.Supplier;
 
 /** Checks that the scalar fallbacks give bit-identical results to the SIMD loops. */
 class ScalarFallbackProperty {
@@ -24,14 +24,11 @@ class ScalarFallbackProperty {
     void scalarRotationMatchesSimd(@Range(min = 1, max = 300) int quarterDimension, long seed) {
         Rotation rotation = new Rotation(4 * quarterDimension, seed);
         float[] vector = gaussian(new Random(seed), 4 * quarterDimension);
-        float[] rotated = vector.clone();
-        rotation.apply(rotated);
-        assertThat(withScalarLoops(() -> {
-                    float[] copy = vector.clone();
-                    rotation.apply(copy);
-                    return copy;
-                }))
-                .isEqualTo(rotated);
+        ForcedKernels.identical(() -> {
+            float[] copy = vector.clone();
+            rotation.apply(copy);
+            return copy;
+        });
     }
 
     /** Covers both code layouts: binary codes are present only above 112 dimensions. */
@@ -50,18 +47,8 @@ class ScalarFallbackProperty {
                 nodeIds[node] = node;
                 RaBitQEncoder.encode(
                         gaussian(random, layout.paddedDimension()), 0, memory, nodes.codeOffset(node), layout);
-                if (random.nextBoolean()) {
-                    NodeFiles.setNeighborRelease(memory, nodes.linksOffset(0), node, random.nextInt(NODES));
-                } else {
-                    NodeFiles.setEvictableRelease(memory, nodes.linksOffset(0), node, random.nextInt(NODES));
-                }
             }
-            float[][] estimates = {
-                estimates(nodes, arena, nodeIds, query), withScalarLoops(() -> estimates(nodes, arena, nodeIds, query))
-            };
-            assertThat(estimates[1]).isEqualTo(estimates[0]);
-            assertThat(withScalarLoops(() -> neighbors(memory, nodes.linksOffset(0))))
-                    .isEqualTo(neighbors(memory, nodes.linksOffset(0)));
+            ForcedKernels.identical(() -> estimates(nodes, arena, nodeIds, query));
         } finally {
             Files.delete(directory.resolve("graph-0"));
             Files.delete(directory);
@@ -79,11 +66,10 @@ class ScalarFallbackProperty {
             }
             long a = rows.address() - AddressSpace.ALL.address();
             for (float scale : new float[] {1, 0.5f, 1e-15f}) {
-                float simd = RowDistance.squared(a, scale, a + bytes, 1, bytes);
-                float scalar = withScalarLoops(() -> RowDistance.squared(a, scale, a + bytes, 1, bytes));
-                assertThat(scalar).isEqualTo(simd);
-                assertThat(withScalarLoops(() -> RowDistance.squared(a, scale, a, scale, bytes)))
-                        .isZero();
+                float distance = ForcedKernels.identical(() -> Kernels.squaredDistance(a, scale, a + bytes, 1, bytes));
+                assertThat(Kernels.squaredDistance(a + bytes, 1, a, scale, bytes))
+                        .isEqualTo(distance);
+                assertThat(Kernels.squaredDistance(a, scale, a, scale, bytes)).isZero();
             }
         }
     }
@@ -98,23 +84,6 @@ class ScalarFallbackProperty {
         System.arraycopy(retainedEstimates, 0, results, scoredCount, retainedCount);
         results[2 * NODES + 1] = retainedCount;
         return results;
-    }
-
-    private static int[] neighbors(MemorySegment memory, long links) {
-        int[] neighbors = new int[NodeLayout.MAX_DEGREE];
-        NodeFiles.readNeighbors(memory, links, neighbors);
-        return neighbors;
-    }
-
-    private static <T> T withScalarLoops(Supplier<T> work) {
-        assertThat(Kernels.isSimdEnabled()).isTrue();
-        Kernels.useScalarLoops(true);
-        try {
-            assertThat(Kernels.isSimdEnabled()).isFalse();
-            return work.get();
-        } finally {
-            Kernels.useScalarLoops(false);
-        }
     }
 
     private static float[] gaussian(Random random, int length) {

@@ -2,7 +2,7 @@ package io.grape.vectors.graph;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.kernel.ForcedKernels;
 import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.segment.DiskBudget;
 import java.lang.foreign.Arena;
@@ -48,14 +48,10 @@ class VectorReadsTest {
 
     private static void assertEstimatesAreAccurate(NodeDistances distances, RowSpace space) {
         for (int node = 0; node < 50; node++) {
-            float estimate = distances.between(distances.add(node), 0);
+            int index = distances.add(node);
+            float estimate = ForcedKernels.simd(() -> distances.between(index, 0));
             assertThat(estimate).isBetween(0.93f * space.distance(node, 0), 1.07f * space.distance(node, 0));
-            Kernels.useScalarLoops(true);
-            try {
-                assertThat(distances.between(node, 0)).isEqualTo(estimate);
-            } finally {
-                Kernels.useScalarLoops(false);
-            }
+            assertThat(ForcedKernels.scalar(() -> distances.between(index, 0))).isEqualTo(estimate);
         }
     }
 

@@ -35,11 +35,11 @@ class FastScanProperty {
             }
             float[] scale = new float[2];
             FastScan.writeTable(query, table, scale);
-            short[] expected = new short[exactSums.length];
-            short[] actual = new short[exactSums.length];
-            new ScalarFastScan().scan(table, blocks, 0, groups, BLOCKS, expected);
-            new PanamaFastScan().scan(table, blocks, 0, groups, BLOCKS, actual);
-            assertThat(actual).isEqualTo(expected);
+            short[] actual = ForcedKernels.identical(() -> {
+                short[] sums = new short[exactSums.length];
+                Kernels.fastScan(table.address(), blocks.address(), groups, BLOCKS, sums);
+                return sums;
+            });
             for (int row = 0; row < exactSums.length; row++) {
                 double sum = scale[0] * (actual[row] & 0xFFFF) + scale[1];
                 // Each group contributes a rounding error of at most half a step.

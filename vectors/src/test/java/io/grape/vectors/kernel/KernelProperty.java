@@ -12,13 +12,10 @@ import java.nio.ByteOrder;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Compares the SIMD and scalar kernels with float64 results. */
+/** Compares the SIMD and scalar kernels with each other, bit for bit, and with float64 results. */
 class KernelProperty {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final int ROWS = 8;
-
-    private final DistanceKernel scalar = new ScalarKernel();
-    private final DistanceKernel simd = new PanamaKernel();
 
     @SeededTest(cases = 150)
     void simdAndScalarAgreeOnEveryDimension(@Range(min = 1, max = 4096) int dimension, long seed) {
@@ -43,25 +40,10 @@ class KernelProperty {
         }
     }
 
-    @Test
-    void selectsSimdKernelWithVectorModule() {
-        assertThat(Kernels.distanceKernel()).isInstanceOf(PanamaKernel.class);
-    }
-
-    @Test
-    void selectsScalarKernelWithoutVectorModule() {
-        assertThat(Kernels.choose(false)).isInstanceOf(ScalarKernel.class);
-    }
-
-    @Test
-    void reportedWidthMatchesTheSimdKernel() {
-        assertThat(Kernels.vectorBytes()).isEqualTo(PanamaKernel.bits() / Byte.SIZE);
-    }
-
     private void compare(int dimension, long seed, float scale) {
         Random random = new Random(seed);
-        int stride = DistanceKernel.strideBytes(dimension);
-        assertThat(stride % DistanceKernel.ROW_ALIGNMENT_BYTES).isZero();
+        int stride = Kernels.strideBytes(dimension);
+        assertThat(stride % Kernels.ROW_ALIGNMENT_BYTES).isZero();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment query = arena.allocate(stride, 64);
             MemorySegment rows = arena.allocate(64 + (long) stride * ROWS, 64);
@@ -69,29 +51,29 @@ class KernelProperty {
             for (int row = 0; row < ROWS; row++) {
                 fill(rows, 64 + (long) row * stride, dimension, random, scale);
             }
-            float[] expected = new float[ROWS];
-            float[] actual = new float[ROWS];
+            long first = rows.address() + 64;
+            ForcedKernels.identical(() -> Kernels.manhattanDistance(query.address(), first, stride));
             for (boolean dot : new boolean[] {true, false}) {
-                if (dot) {
-                    scalar.dot(query, rows, 64, stride, ROWS, expected);
-                    simd.dot(query, rows, 64, stride, ROWS, actual);
-                } else {
-                    scalar.squaredDistance(query, rows, 64, stride, ROWS, expected);
-                    simd.squaredDistance(query, rows, 64, stride, ROWS, actual);
-                }
+                float[] actual = ForcedKernels.identical(() -> {
+                    float[] scores = new float[ROWS];
+                    if (dot) {
+                        Kernels.dots(query.address(), first, stride, ROWS, scores);
+                    } else {
+                        Kernels.squaredDistances(query.address(), first, stride, ROWS, scores);
+                    }
+                    return scores;
+                });
                 for (int row = 0; row < ROWS; row++) {
-                    long rowOffset = 64 + (long) row * stride;
-                    assertThat(
-                                    dot
-                                            ? simd.dot(query, rows, rowOffset, stride)
-                                            : simd.squaredDistance(query, rows, rowOffset, stride))
-                            .isEqualTo(actual[row]);
+                    long address = first + (long) row * stride;
+                    float single = ForcedKernels.identical(() -> dot
+                            ? Kernels.dot(query.address(), address, stride)
+                            : Kernels.squaredDistance(query.address(), address, stride));
+                    assertThat(single).isEqualTo(actual[row]);
                     double[] exact = exact(query, rows, 64 + (long) row * stride, dimension, dot);
                     // The error of a float32 sum of n terms is about n * 2^-24 * (sum of magnitudes), plus one denormal
                     // per term.
                     double bound = (dimension + 4) * 0x1p-23 * exact[1] + dimension * (double) Float.MIN_VALUE;
                     assertThat((double) actual[row]).isCloseTo(exact[0], within(bound));
-                    assertThat((double) expected[row]).isCloseTo(exact[0], within(bound));
                 }
             }
         }

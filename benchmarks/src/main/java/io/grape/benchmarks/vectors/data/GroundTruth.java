@@ -1,6 +1,5 @@
 package io.grape.benchmarks.vectors.data;
 
-import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Metric;
 import java.io.IOException;
@@ -29,7 +28,7 @@ final class GroundTruth {
         this.set = set;
         this.base = FloatRows.map(set.baseFile(), set.dimension());
         this.queries = FloatRows.map(set.queryFile(), set.dimension());
-        this.stride = DistanceKernel.strideBytes(set.dimension());
+        this.stride = Kernels.strideBytes(set.dimension());
     }
 
     /** Computes and writes the ground-truth file. */
@@ -52,11 +51,11 @@ final class GroundTruth {
     }
 
     private void scan(float[][] topDistances, int[][] nearest) {
-        DistanceKernel kernel = Kernels.distanceKernel();
+        var _ = Kernels.startProbe();
         float[] scores = new float[BLOCK_ROWS];
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment block = arena.allocate((long) BLOCK_ROWS * stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
-            MemorySegment query = arena.allocate((long) set.queries() * stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
+            MemorySegment block = arena.allocate((long) BLOCK_ROWS * stride, Kernels.ROW_ALIGNMENT_BYTES);
+            MemorySegment query = arena.allocate((long) set.queries() * stride, Kernels.ROW_ALIGNMENT_BYTES);
             for (int i = 0; i < set.queries(); i++) {
                 Arrays.fill(topDistances[i], Float.POSITIVE_INFINITY);
                 queries.read(i, query, (long) i * stride);
@@ -67,21 +66,21 @@ final class GroundTruth {
                     base.read(first + i, block, (long) i * stride);
                 }
                 for (int i = 0; i < set.queries(); i++) {
-                    score(kernel, query.asSlice((long) i * stride, stride), block, scores);
+                    score(query.asSlice((long) i * stride, stride), block, scores);
                     offerAll(scores, first, count, topDistances[i], nearest[i]);
                 }
             }
         }
     }
 
-    private void score(DistanceKernel kernel, MemorySegment query, MemorySegment block, float[] scores) {
+    private void score(MemorySegment query, MemorySegment block, float[] scores) {
         if (set.metric() != Metric.EUCLIDEAN) {
-            kernel.dot(query, block, 0, stride, BLOCK_ROWS, scores);
+            Kernels.dots(query.address(), block.address(), stride, BLOCK_ROWS, scores);
             for (int i = 0; i < BLOCK_ROWS; i++) {
                 scores[i] = -scores[i];
             }
         } else {
-            kernel.squaredDistance(query, block, 0, stride, BLOCK_ROWS, scores);
+            Kernels.squaredDistances(query.address(), block.address(), stride, BLOCK_ROWS, scores);
         }
     }
 

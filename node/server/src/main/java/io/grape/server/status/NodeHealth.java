@@ -5,7 +5,6 @@ import io.grape.shards.health.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Live: no thread has failed.
  *   <li>Started: the journal has been recovered and the threads are running.
- *   <li>Ready: live, started, warmed up and not stopping, the node holds the data assigned to it,
+ *   <li>Ready: live, started and not stopping, the node holds the data assigned to it,
  *       and every local replica is free of problems that affect readiness,
  *       has replayed its log, and has an apply lag of at most {@link #MAX_LAG_ENTRIES}.
  * </ul>
@@ -32,7 +31,6 @@ public final class NodeHealth {
     private volatile @Nullable Supplier<List<GroupView>> groups;
     private volatile Map<Integer, Long> lastIndexesAtStart = Map.of();
     private volatile Supplier<List<Integer>> awaitedGroups = List::of;
-    private volatile BooleanSupplier isWarmingUp = () -> false;
     private volatile Supplier<List<Problem>> problems = List::of;
     private volatile boolean stopping;
 
@@ -51,11 +49,6 @@ public final class NodeHealth {
     /** Sets the source of the groups whose data the node must receive before it is ready. */
     public void setAwaitedGroups(Supplier<List<Integer>> groupIds) {
         awaitedGroups = groupIds;
-    }
-
-    /** Sets the check of whether the search code is still being compiled. */
-    public void setWarmingUp(BooleanSupplier check) {
-        isWarmingUp = check;
     }
 
     /** Sets the source of the health problems that this node has found. */
@@ -89,9 +82,6 @@ public final class NodeHealth {
         List<String> reasons = new ArrayList<>(livenessFailures());
         if (!hasStarted()) {
             reasons.add("the node is starting");
-        }
-        if (isWarmingUp.getAsBoolean()) {
-            reasons.add("warming up the search code");
         }
         if (stopping) {
             reasons.add("the node is stopping");

@@ -20,7 +20,6 @@ import io.grape.store.testing.TestMachines;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -105,17 +104,6 @@ class StatusPagesTest {
         assertThat(health.readinessFailures()).containsExactly("replaying the log of group 1");
         applied.set(50);
         Statuses.setCommitted(status, 60);
-        assertThat(health.readinessFailures()).isEmpty();
-    }
-
-    @Test
-    void nodeIsNotReadyWhileItWarmsUp() {
-        AtomicBoolean isWarmingUp = new AtomicBoolean(true);
-        health.setWarmingUp(isWarmingUp::get);
-        health.markStarted(List::of);
-
-        assertThat(health.readinessFailures()).containsExactly("warming up the search code");
-        isWarmingUp.set(false);
         assertThat(health.readinessFailures()).isEmpty();
     }
 

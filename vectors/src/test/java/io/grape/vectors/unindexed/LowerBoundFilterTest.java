@@ -1,4 +1,4 @@
-package io.grape.vectors.graph.simd;
+package io.grape.vectors.unindexed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

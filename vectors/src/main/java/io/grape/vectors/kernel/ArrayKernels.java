@@ -1,0 +1,207 @@
+package io.grape.vectors.kernel;
+
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+
+/**
+ * The scalar implementations of {@link Kernels}. They copy their operands to arrays, because reading a memory segment
+ * element by element is slow until C2 has compiled the loop, and they round exactly as {@link SimdKernels} does.
+ * Thread-safe. A thread allocates only for operands that are larger than any it has had before.
+ */
+final class ArrayKernels {
+    private static final int LANES = SimdSupport.VECTOR_BYTES / Float.BYTES;
+    private static final int SHORT_LANES = SimdSupport.VECTOR_BYTES / Short.BYTES;
+    private static final ValueLayout FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout CHAR = ValueLayout.JAVA_CHAR_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ThreadLocal<Operands> OPERANDS = ThreadLocal.withInitial(Operands::new);
+
+    private ArrayKernels() {}
+
+    /** One thread's copies of up to three operands. Each is valid until its slot is loaded again. */
+    private static final class Operands {
+        final float[] laneSums = new float[LANES];
+        private final float[][] floats = new float[2][0];
+        private final char[][] words = new char[3][0];
+        private final long[][] longs = new long[2][0];
+        private final byte[][] bytes = new byte[2][0];
+
+        float[] floats(int slot, long address, int count) {
+            if (floats[slot].length < count) {
+                floats[slot] = new float[count];
+            }
+            MemorySegment.copy(AddressSpace.ALL, FLOAT, address, floats[slot], 0, count);
+            return floats[slot];
+        }
+
+        char[] words(int slot, long address, int count) {
+            if (words[slot].length < count) {
+                words[slot] = new char[count];
+            }
+            MemorySegment.copy(AddressSpace.ALL, CHAR, address, words[slot], 0, count);
+            return words[slot];
+        }
+
+        long[] longs(int slot, long address, int count) {
+            if (longs[slot].length < count) {
+                longs[slot] = new long[count];
+            }
+            MemorySegment.copy(AddressSpace.ALL, LONG, address, longs[slot], 0, count);
+            return longs[slot];
+        }
+
+        byte[] bytes(int slot, long address, int count) {
+            if (bytes[slot].length < count) {
+                bytes[slot] = new byte[count];
+            }
+            MemorySegment.copy(AddressSpace.ALL, ValueLayout.JAVA_BYTE, address, bytes[slot], 0, count);
+            return bytes[slot];
+        }
+    }
+
+    @HotPath
+    static float row(int operation, long a, float aScale, long b, float bScale, int bytes) {
+        Operands operands = OPERANDS.get();
+        int length = bytes / Float.BYTES;
+        return sum(
+                operation,
+                operands.floats(0, a, length),
+                aScale,
+                operands.floats(1, b, length),
+                bScale,
+                length,
+                operands.laneSums);
+    }
+
+    @HotPath
+    static void fourRows(boolean isDot, long query, long rows, int bytes, int quarter, float[] out) {
+        Operands operands = OPERANDS.get();
+        int length = bytes / Float.BYTES;
+        float[] x = operands.floats(0, query, length);
+        for (int row = 0; row < Kernels.ROWS_PER_ITERATION * quarter; row++) {
+            float[] y = operands.floats(1, rows + (long) row * bytes, length);
+            out[row] = sum(isDot ? Kernels.DOT : Kernels.SQUARED, x, 1, y, 1, length, operands.laneSums);
+        }
+    }
+
+    /** Keeps one sum per SIMD lane, and adds the lanes as a tree. */
+    @HotPath
+    private static float sum(
+            int operation, float[] x, float xScale, float[] y, float yScale, int length, float[] sums) {
+        for (int lane = 0; lane < LANES; lane++) {
+            sums[lane] = 0;
+        }
+        for (int i = 0; i < length; i++) {
+            int lane = i & (LANES - 1);
+            if (operation == Kernels.DOT) {
+                sums[lane] = multiplyAdd(x[i], y[i], sums[lane]);
+            } else if (operation == Kernels.SQUARED) {
+                float difference = x[i] * xScale - y[i] * yScale;
+                sums[lane] = multiplyAdd(difference, difference, sums[lane]);
+            } else {
+                sums[lane] += Math.abs(x[i] - y[i]);
+            }
+        }
+        for (int half = LANES / 2; half > 0; half >>= 1) {
+            for (int lane = 0; lane < half; lane++) {
+                sums[lane] += sums[lane + half];
+            }
+        }
+        return sums[0];
+    }
+
+    @HotPath
+    private static float multiplyAdd(float a, float b, float sum) {
+        return SimdSupport.HAS_FMA ? Math.fma(a, b, sum) : a * b + sum;
+    }
+
+    @HotPath
+    static void int4Query(long weights, int bytes, long[] codes, int offset, int count, int[] sums) {
+        Operands operands = OPERANDS.get();
+        int length = bytes / Short.BYTES;
+        char[] query = operands.words(0, weights, 4 * length);
+        for (int code = 0; code < count; code++) {
+            sums[code] = weightedSum(operands.words(1, codes[code] + offset, length), query, length);
+        }
+    }
+
+    @HotPath
+    private static int weightedSum(char[] words, char[] weights, int length) {
+        int sum = 0;
+        for (int i = 0; i < length; i++) {
+            int word = words[i];
+            int first = i + 3 * (i & -SHORT_LANES);
+            sum += (short) (word * weights[first]
+                    + (word >> 4) * weights[first + SHORT_LANES]
+                    + (word >> 8) * weights[first + 2 * SHORT_LANES]
+                    + (word >> 12) * weights[first + 3 * SHORT_LANES]);
+        }
+        return sum;
+    }
+
+    @HotPath
+    static int int4Pair(long first, long second, long mask, int bytes) {
+        Operands operands = OPERANDS.get();
+        int length = bytes / Short.BYTES;
+        char[] x = operands.words(0, first, length);
+        char[] y = operands.words(1, second, length);
+        char[] used = operands.words(2, mask, length);
+        int sum = 0;
+        for (int i = 0; i < length; i++) {
+            int a = x[i] & used[i];
+            int b = y[i];
+            sum += (a & 15) * (b & 15)
+                    + ((a >> 4) & 15) * ((b >> 4) & 15)
+                    + ((a >> 8) & 15) * ((b >> 8) & 15)
+                    + (a >> 12) * (b >> 12);
+        }
+        return sum;
+    }
+
+    @HotPath
+    static void bitPlanes(long planes, int bytes, long[] codes, int count, int[] products) {
+        Operands operands = OPERANDS.get();
+        int length = bytes / Long.BYTES;
+        long[] query = operands.longs(0, planes, 3 * length);
+        for (int code = 0; code < count; code++) {
+            long[] signs = operands.longs(1, codes[code], length);
+            for (int i = 0; i < length; i++) {
+                products[code] += Long.bitCount(signs[i] & query[i])
+                        + 2 * Long.bitCount(signs[i] & query[length + i])
+                        - 4 * Long.bitCount(signs[i] & query[2 * length + i]);
+            }
+        }
+    }
+
+    @HotPath
+    static void hadamard(float[] vector, int start, int size) {
+        for (int half = 1; half < size; half <<= 1) {
+            for (int pair = 0; pair < size / 2; pair++) {
+                int i = start + pair + (pair & -half);
+                float a = vector[i];
+                float b = vector[i + half];
+                vector[i] = a + b;
+                vector[i + half] = a - b;
+            }
+        }
+    }
+
+    @HotPath
+    static void fastScan(long table, long block, int bytes, short[] out, int outOffset) {
+        Operands operands = OPERANDS.get();
+        byte[] entries = operands.bytes(0, table, bytes);
+        byte[] codes = operands.bytes(1, block, bytes);
+        for (int row = 0; row < FastScan.BLOCK_ROWS; row++) {
+            int position = FastScan.byteOfRow(row);
+            int shift = FastScan.shiftOfRow(row);
+            int sum = 0;
+            for (int group = 0; group < bytes; group += FastScan.GROUP_BYTES) {
+                sum += entries[group + ((codes[group + position] >> shift) & 15)];
+            }
+            out[outOffset + row] = (short) sum;
+        }
+    }
+}
