@@ -3,6 +3,7 @@ package io.grape.vectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import io.grape.platform.JavaCommand;
 import io.grape.vectors.graph.GraphConfig;
@@ -76,6 +77,8 @@ class ColdJvmTest {
     @ParameterizedTest
     @ValueSource(strings = {"-XX:+UseTypeProfile", "-XX:-UseTypeProfile"})
     void probeSelectsEveryKernelAndNoSizeDeoptimizesOne(String option) throws Exception {
+        var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        assumeTrue(Boolean.parseBoolean(jvm.getVMOption("UseFMA").getValue()), "the float kernels need FMA");
         assertThat(allocatedBytes(EverySize.class, option)).isLessThan(500_000);
     }
 

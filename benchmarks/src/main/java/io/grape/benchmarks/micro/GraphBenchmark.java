@@ -5,6 +5,7 @@ import io.grape.vectors.Searcher;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.query.RowFilter;
@@ -83,6 +84,7 @@ public class GraphBenchmark {
                 4L * points,
                 path -> Long.MAX_VALUE);
         IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, _ -> GraphConfig.of(dimension));
+        Kernels.startProbe().join();
         collection = VectorCollection.open(config, index);
         searcher = collection.newSearcher();
         SplittableRandom random = new SplittableRandom(5);

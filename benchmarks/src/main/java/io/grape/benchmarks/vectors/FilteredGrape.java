@@ -22,6 +22,7 @@ import io.grape.vectors.GraphIndexer;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -55,6 +56,7 @@ final class FilteredGrape implements AutoCloseable {
         this.schema = schema;
         this.store = store;
         this.graph = store.newIndexer(GraphConfig.of(workload.set().dimension()));
+        Kernels.startProbe().join();
         this.payloadIndex = indexer.indexFor(store, corruption -> {
             throw corruption;
         });

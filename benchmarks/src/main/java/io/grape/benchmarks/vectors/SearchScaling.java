@@ -9,6 +9,7 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ public final class SearchScaling {
         int searches = (quick ? 1 : PASSES) * set.queries();
         Path directory = set.directory().resolve(IndexEngine.GRAPE);
         List<double[]> rounds = new ArrayList<>();
+        Kernels.startProbe().join();
         try (PointStore store = PointStore.open(PointStoreConfig.of(
                         directory, List.of(Column.dense(0, set.dimension(), set.metric())), Long.MAX_VALUE / 2));
                 GraphIndexer indexer = store.newIndexer(GraphConfig.of(set.dimension()))) {

@@ -46,8 +46,8 @@ final class SimdSupport {
         try {
             HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             return jvm != null && jvm.getVMOption(name).getValue().equals(value);
-        } catch (IllegalArgumentException _) {
-            // This JVM has no such option.
+        } catch (IllegalArgumentException | LinkageError _) {
+            // This JVM has no such option, or was linked without the management modules.
             return false;
         }
     }

@@ -6,6 +6,7 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import java.io.IOException;
 import java.nio.ByteOrder;
@@ -30,6 +31,7 @@ final class GrapeIndex implements Index {
         this.job = job;
         this.column = Column.dense(0, job.dimension(), job.metric());
         this.vector = new UnsafeBuffer(new byte[column.vectorBytes()]);
+        Kernels.startProbe().join();
         this.store = PointStore.open(PointStoreConfig.of(job.directory(), List.of(column), BUDGET_BYTES));
     }
 
