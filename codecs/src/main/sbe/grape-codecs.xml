@@ -1076,7 +1076,15 @@
         <field name="requestId" id="5" type="int64" description="Random number that identifies the repetitions of one request"/>
         <field name="afterIndex" id="6" type="int64" description="Log index that the replica must apply first"/>
     </sbe:message>
-    <sbe:message name="CompactionReply" id="301" sinceVersion="4" description="Reports the state of a CompactCollection request">
+    <sbe:message name="RebuildCollection" id="302" sinceVersion="5" description="Admin request: a CompactCollection that builds the graphs again instead of remapping them">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="groupId" id="3" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="collectionId" id="4" type="int32" description="Collection id"/>
+        <field name="requestId" id="5" type="int64" description="Random number that identifies the repetitions of one request"/>
+        <field name="afterIndex" id="6" type="int64" description="Log index that the replica must apply first"/>
+    </sbe:message>
+    <sbe:message name="CompactionReply" id="301" sinceVersion="4" description="Reports the state of a CompactCollection or RebuildCollection request">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="bytesBefore" id="3" type="int64" description="Size of the replica's points and indexes when the request arrived"/>

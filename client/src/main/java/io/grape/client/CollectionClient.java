@@ -314,17 +314,32 @@ public final class CollectionClient {
      * Frees the disk space of all points deleted or overwritten so far, on every replica, and waits until the old files
      * are gone. Reads and writes continue meanwhile. Replicas also compact by themselves once enough space is wasted.
      *
-     * <p>The live points are copied and indexed again. The call waits for as long as the nodes respond; interrupting it
-     * does not stop them. Requires the admin role.
+     * <p>The live points are copied, and keep their graph neighbors. The call waits for as long as the nodes respond;
+     * interrupting it does not stop them. Requires the admin role.
      *
      * @return the sizes before and after
      * @throws GrapeException with {@code STORAGE_FULL} if a node has no space for the copy, or {@code TIMED_OUT} if one
      *     is unreachable; the other nodes are still compacted
      */
     public CompactionResult compact() {
+        return compact(false);
+    }
+
+    /**
+     * Like {@link #compact}, but also builds the vector indexes again, even if no point was deleted. This costs as much
+     * CPU as indexing the points did. Searches use the old indexes meanwhile.
+     *
+     * @return the sizes before and after
+     * @throws GrapeException like {@link #compact}, or with {@code UNSUPPORTED_VERSION} before feature version 3
+     */
+    public CompactionResult rebuild() {
+        return compact(true);
+    }
+
+    private CompactionResult compact(boolean rebuildsGraphs) {
         CollectionInfo collection = binding.resolve();
         // A linearizable read gives the positions that include every acknowledged write.
-        return new CompactionCall(router, collection)
+        return new CompactionCall(router, collection, rebuildsGraphs)
                 .run(client.on(collection).count().positions());
     }
 

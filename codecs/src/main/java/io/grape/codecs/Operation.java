@@ -30,6 +30,7 @@ import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
+import io.grape.codecs.sbe.RebuildCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.RouteReplyDecoder;
@@ -255,6 +256,14 @@ public enum Operation {
             Role.ADMIN,
             Routing.DATA_GROUP,
             Merge.NONE),
+    /** Like {@link #COMPACT_COLLECTION}, but builds the graphs again. */
+    REBUILD_COLLECTION(
+            RebuildCollectionDecoder.TEMPLATE_ID,
+            CompactionReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.ADMIN,
+            Routing.DATA_GROUP,
+            Merge.NONE),
     /** Reports the state of one replica. */
     STATUS(
             StatusDecoder.TEMPLATE_ID,
@@ -468,7 +477,7 @@ public enum Operation {
     public int minFeatureVersion() {
         return switch (this) {
             case COMPACT_COLLECTION, IMPORT_ROWS -> FeatureVersion.MAINTENANCE;
-            case NAMED_UPSERT, NAMED_DELETE -> FeatureVersion.RELEASE_0_3;
+            case NAMED_UPSERT, NAMED_DELETE, REBUILD_COLLECTION -> FeatureVersion.RELEASE_0_3;
             default -> FeatureVersion.INITIAL;
         };
     }

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import io.grape.vectors.graph.GraphCounters;
 import io.grape.vectors.graph.GraphInserter;
 import io.grape.vectors.graph.GraphMaintenance;
 import io.grape.vectors.graph.VectorGraph;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * insertion takes a fraction of a millisecond. Searches use the graph for indexed rows and scan the rest, so they
  * stay correct when indexing falls behind.
  *
- * <p>Each row is inserted as of the sequence number that appended it, and graph maintenance removes nodes as of
- * sequence numbers derived from the rows. The graph therefore does not depend on when the indexer is scheduled. With
- * additional threads ({@link #newWorker}), the edges depend on how the threads interleave.
+ * <p>Each row is inserted as of the sequence number that appended it. Until deleted nodes are removed, the graph
+ * therefore does not depend on when the indexer is scheduled. With additional threads ({@link #newWorker}), the edges
+ * depend on how the threads interleave.
  */
 public final class GraphIndexer implements AutoCloseable {
     /** Maximum rows quantized between insertion batches. Exceeds the number of rows that can arrive in that time. */
@@ -29,6 +30,12 @@ public final class GraphIndexer implements AutoCloseable {
      * graph search counts as warmed up.
      */
     private static final int READINESS_THRESHOLD_ROWS = 1 << 10;
+
+    /**
+     * Exceeds the number of nodes that consolidation visits per deletion, so that it counts for less than the overwrites
+     * that caused it. Otherwise, writes that are admitted by progress could grow the backlog without bound.
+     */
+    private static final int MAINTAINED_NODES_PER_INSERTION = 16;
 
     private final PointStore store;
     private final StoreGraph storeGraph;
@@ -66,37 +73,66 @@ public final class GraphIndexer implements AutoCloseable {
         this.maintenance = runsMaintenance ? graph.newMaintenance(inserter) : null;
     }
 
-    /** Creates an insert-only indexer for an additional thread. It must be closed before this indexer. */
+    /** Creates an indexer that inserts and consolidates on another thread. It must be closed before this one. */
     public GraphIndexer newWorker() {
         return new GraphIndexer(store, storeGraph, verifiedRows, false);
     }
 
     /**
-     * Quantizes unindexed rows if there are many, inserts up to {@code limit} rows into the graph, and visits up to
-     * {@code limit} nodes if graph maintenance is due. The pages of a reopened graph are verified first.
+     * Quantizes unindexed rows if there are many, inserts up to {@code limit} rows into the graph, and runs up to
+     * {@code limit} steps of maintenance. A reopened graph is verified first, and that of a compacted store remapped.
      *
-     * @return the number of rows and nodes processed; 0 if there was no work
+     * @return the number of rows and steps; 0 if there was no work
      * @throws io.grape.vectors.model.VectorsException with BUDGET_EXCEEDED or DISK_FULL if the graph cannot grow, in
      *     which case it is unchanged and searches scan the unindexed rows; with STORE_CLOSED if the store is closed
      */
     public int buildWork(int limit) {
         store.enter(pin);
         try {
+            GraphTransfer transfer = transfer();
+            if (transfer != null) {
+                return maintenance == null ? 0 : remap(transfer, limit);
+            }
             verifyAhead((long) limit + QUANTIZE_BATCH_ROWS);
             if (maintenance != null) {
                 storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
             }
             int workCount = 0;
-            while (workCount < limit) {
-                if (inserter.insertNext()) {
-                    workCount++;
-                } else if (maintenance == null || !maintenance.tryAdvanceBarrier()) {
+            for (int i = 0; i < limit; i++) {
+                int done = (inserter.insertNext() ? 1 : 0) + (inserter.consolidate() ? 1 : 0);
+                if (done == 0) {
                     break;
                 }
+                workCount += done;
             }
             return maintenance == null ? workCount : workCount + maintenance.doWork(limit);
         } finally {
             pin.leave();
+        }
+    }
+
+    private @Nullable GraphTransfer transfer() {
+        return store.graphTransfers().isEmpty()
+                ? null
+                : store.graphTransfers().get(storeGraph.rows().column());
+    }
+
+    private int remap(GraphTransfer transfer, int limit) {
+        try {
+            return transfer.doWork(graph, inserter, limit);
+        } finally {
+            if (transfer.isDone()) {
+                endTransfer();
+            }
+        }
+    }
+
+    private void endTransfer() {
+        GraphTransfer transfer = transfer();
+        if (transfer != null) {
+            // Workers start to insert once it is removed.
+            transfer.close();
+            store.graphTransfers().remove(storeGraph.rows().column());
         }
     }
 
@@ -188,9 +224,14 @@ public final class GraphIndexer implements AutoCloseable {
         return graph.indexedAcquire();
     }
 
-    /** Returns {@link #indexedRows} plus the {@linkplain GraphMaintenance#progress maintenance work}. Thread-safe. */
+    /** Returns {@link #indexedRows} plus the maintenance work as an equivalent number of rows. Thread-safe. */
     public long progress() {
-        return indexedRows() + (maintenance == null ? 0 : maintenance.progress());
+        return indexedRows() + counters().maintainedNodes() / MAINTAINED_NODES_PER_INSERTION;
+    }
+
+    /** Returns the work that all indexers have done on the graph. Thread-safe. */
+    public GraphCounters counters() {
+        return graph.counters();
     }
 
     /** Returns the number of graph nodes. Thread-safe; the value may be stale. */
@@ -201,6 +242,9 @@ public final class GraphIndexer implements AutoCloseable {
     /** Releases this indexer's reader pin and buffers. The graph remains searchable. */
     @Override
     public void close() {
+        if (maintenance != null) {
+            endTransfer();
+        }
         pin.close();
         inserter.close();
     }

@@ -32,7 +32,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.PrimitiveIterator;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -78,6 +80,9 @@ public final class PointStore implements AutoCloseable {
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
     private final Row upsertRow = new Row();
+
+    /** The graphs that a compaction into this store has yet to remap. */
+    private final Map<Column, GraphTransfer> graphTransfers = new ConcurrentHashMap<>();
 
     /** Copy-on-write, by column id. The graphs of dropped columns stay open for older snapshots. */
     private volatile Int2ObjectHashMap<StoreGraph> graphs = new Int2ObjectHashMap<>();
@@ -463,6 +468,13 @@ public final class PointStore implements AutoCloseable {
         return columnId == 0 ? directory : directory.resolve("column-" + columnId);
     }
 
+    /** Returns whether a column's graph is still being remapped, or has nodes that await reinsertion. */
+    public boolean isRestoringGraph(Column column) {
+        StoreGraph graph = graph(column.id());
+        return graphTransfers.containsKey(column)
+                || (graph != null && graph.graph().unreachableAcquire().count() > 0);
+    }
+
     /** Returns whether any column has had a graph attached. */
     public boolean hasGraphs() {
         return !graphs.isEmpty();
@@ -655,6 +667,15 @@ public final class PointStore implements AutoCloseable {
     @Nullable
     StoreGraph graph(int columnId) {
         return graphs.get(columnId);
+    }
+
+    Map<Column, GraphTransfer> graphTransfers() {
+        return graphTransfers;
+    }
+
+    /** Forgets the transfers that no indexer will end, because they keep the source store on the heap. */
+    synchronized void dropUnusedGraphTransfers() {
+        graphTransfers.keySet().removeIf(column -> graph(column.id()) == null);
     }
 
     RowTable rows() {

@@ -1,5 +1,7 @@
 package io.grape.vectors;
 
+import io.grape.vectors.graph.RowMapping;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
@@ -19,6 +21,9 @@ import io.grape.vectors.segment.StoredColumn;
  * replayed from the source's records with their original sequence numbers, so the target can serve every snapshot
  * since the start. All data is verified as it is read, and keeps its checksums.
  *
+ * <p>Once the copy has caught up, the target's indexers remap the source's graphs to the new row numbers. If the source
+ * is closed before they finish, they build the graphs by insertion instead.
+ *
  * <p>Must be used on the writer thread of both stores, while the source has no unpublished writes. Until {@link
  * #finish}, only the target's indexers may read the target.
  */
@@ -35,18 +40,28 @@ public final class StoreCompaction {
     private final RowTable table;
     private final StoreFiles files;
     private final Row row = new Row();
+    private final RowMapping mapping;
     private final long startSequence;
     private int nextRow;
     private int nextRevision;
     private int nextDeletion;
 
     /**
-     * Creates a compaction.
+     * Creates a compaction that remaps the graphs.
      *
      * @param source the store to compact, which remains in use
      * @param target a store opened with {@link #targetManifest}
      */
     public StoreCompaction(PointStore source, PointStore target) {
+        this(source, target, false);
+    }
+
+    /**
+     * Creates a compaction.
+     *
+     * @param rebuildsGraphs whether the target's indexers ignore the source's graphs and insert every row
+     */
+    public StoreCompaction(PointStore source, PointStore target, boolean rebuildsGraphs) {
         if (target.rowCount() > 0
                 || !target.columns().equals(source.columns())
                 || target.rows().oldestSequence() != startSequence(source)) {
@@ -60,6 +75,13 @@ public final class StoreCompaction {
         this.startSequence = startSequence(source);
         this.nextRevision = files.revisions().count();
         this.nextDeletion = files.deletions().count();
+        this.mapping = new RowMapping(files.rows().count());
+        for (Column column : source.columns()) {
+            StoreGraph graph = source.graph(column.id());
+            if (graph != null && !rebuildsGraphs) {
+                target.graphTransfers().put(column, new GraphTransfer(source, graph.graph(), mapping));
+            }
+        }
     }
 
     /** Returns the oldest sequence that remains readable after a compaction started now. */
@@ -113,6 +135,9 @@ public final class StoreCompaction {
             remaining -= step();
         }
         target.publishInBulk();
+        if (isCaughtUp()) {
+            mapping.seal();
+        }
         return isCaughtUp();
     }
 
@@ -136,7 +161,7 @@ public final class StoreCompaction {
     /** Processes the record with the lowest sequence number and returns the cost. */
     private int step() {
         if (nextRow < files.rows().count() && table.deletedAt(nextRow) <= startSequence) {
-            takeRow();
+            mapping.drop(takeRow());
             return 1;
         }
         long appendedAt = sequenceOf(files.rows(), nextRow);
@@ -166,6 +191,7 @@ public final class StoreCompaction {
      * @throws VectorsException with CORRUPT_FILE if the point counts or state hashes differ
      */
     public void finish() {
+        target.dropUnusedGraphTransfers();
         target.setSequence(source.sequence());
         target.publish();
         if (target.size() != source.size() || (target.stateHash() != source.stateHash() && !isSourceDamaged())) {

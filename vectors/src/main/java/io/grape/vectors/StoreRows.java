@@ -94,6 +94,16 @@ final class StoreRows implements RowVectors {
     }
 
     @Override
+    public int deletionCount(long sequence) {
+        return table.files().deletions().countUpTo(StoreFiles.SEQUENCE, sequence);
+    }
+
+    @Override
+    public int deletedRow(int index) {
+        return (int) table.files().deletions().get(index, StoreFiles.ROW);
+    }
+
+    @Override
     public long fingerprint(int row) {
         return RowHash.ofPoint(
                 records.get(row, StoreFiles.ID_HIGH),
@@ -105,6 +115,10 @@ final class StoreRows implements RowVectors {
     @Override
     public void readAhead(int row) {
         vectors.readAhead(row, 1, 1);
+    }
+
+    Column column() {
+        return column;
     }
 
     /** Verifies the record and the vector of a row. */

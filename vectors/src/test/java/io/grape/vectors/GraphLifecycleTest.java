@@ -79,14 +79,11 @@ class GraphLifecycleTest {
             for (int version = 2; version <= 30; version++) {
                 overwriteAll(store, version, random);
             }
-            long insertedNodes = 0;
-            long nodes = indexer.nodeCount();
-            while (indexer.buildWork(1) > 0) {
-                insertedNodes += Math.max(0, indexer.nodeCount() - nodes);
-                nodes = indexer.nodeCount();
-            }
+            long before = indexer.counters().insertions();
+            GraphSearchTest.drain(indexer);
+            long insertedNodes = indexer.counters().insertions() - before;
             assertThat(indexer.backlog()).isZero();
-            // A few obsolete rows are inserted before the indexer starts skipping them.
+            // A few nodes are inserted again when their deleted neighbors are removed.
             assertThat(insertedNodes).isBetween(1_000L, 1_300L);
             assertThat(recall(store, new Random(12))).isGreaterThan(0.9);
         }

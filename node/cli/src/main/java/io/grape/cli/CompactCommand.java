@@ -6,6 +6,7 @@ import io.grape.model.json.Trees;
 import java.util.Locale;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
@@ -23,10 +24,14 @@ final class CompactCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
     private String name = "";
 
+    @Option(names = "--rebuild", description = "Also build the vector indexes again, which takes much longer")
+    private boolean rebuild;
+
     @Override
     public Integer call() {
         try (GrapeClient client = options.connect()) {
-            CompactionResult result = client.on(name).compact();
+            CompactionResult result =
+                    rebuild ? client.on(name).rebuild() : client.on(name).compact();
             printer().print(() -> json(result), () -> lines(result));
         }
         return ExitCode.OK;

@@ -49,7 +49,7 @@ class OperatorCommandsSystemTest {
             assertThat(out.toString()).isEqualTo("0\n");
             assertThat(run("collection", "compact", "words", "-e", endpoint)).isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("Compacted words: 0 bytes before, 0 after", "group 1 on node 0");
-            assertThat(run("collection", "compact", "words", "--json", "-e", endpoint))
+            assertThat(run("collection", "compact", "words", "--rebuild", "--json", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).startsWith("{\"bytesBefore\":0,\"bytesAfter\":0,\"replicas\":[{\"group\":1");
             assertThat(run("delete", "-c", "words", "1", "2", "-e", endpoint)).isEqualTo(ExitCode.OK);

@@ -3,6 +3,7 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
@@ -55,7 +56,7 @@ class CompactionSystemTest {
                     write(client, points, nextRound[0]++);
                 }
                 assertPoints(client, points, nextRound[0] - 1);
-                return deletedRows(node) < ROUNDS * POINTS / 2;
+                return gauge(node, "grape_store_deleted_rows") < ROUNDS * POINTS / 2;
             });
             round = nextRound[0] - 1;
             Wait.until("the old store to be deleted", () -> stores().size() == 1);
@@ -69,6 +70,38 @@ class CompactionSystemTest {
             assertPoints(client, points, round);
             write(client, points, round + 1);
             assertPoints(client, points, round + 1);
+        }
+    }
+
+    @Test
+    void compactionRemapsTheGraphUnlessARebuildIsRequested() {
+        NodeConfig config = NodeConfig.single(directory, port)
+                .withGroups(GroupSettings.defaults().withInitialGroups(1));
+        try (GrapeNode node = GrapeNode.launch(config);
+                GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
+            CollectionInfo info = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            CollectionClient points = client.on(info);
+            write(client, info, 0);
+            PointBatch others = new PointBatch(2);
+            LongStream.range(POINTS, 5 * POINTS).forEach(id -> others.add(id, new float[] {id % POINTS, id}));
+            client.bulk().upsert(info, others);
+            write(client, info, 1);
+            Wait.until("indexing", () -> gauge(node, "grape_unindexed_points") == 0);
+
+            points.compact();
+            assertThat(gauge(node, "grape_store_remapped_nodes")).isEqualTo(5 * POINTS);
+            assertPoints(client, info, 1);
+
+            for (int i = 0; i < 2; i++) {
+                List<String> before = stores();
+                points.rebuild();
+                assertThat(stores()).hasSize(1).isNotEqualTo(before);
+                assertThat(gauge(node, "grape_store_remapped_nodes")).isZero();
+            }
+        }
+        try (GrapeNode _ = GrapeNode.launch(config);
+                GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
+            assertPoints(client, client.collection("points"), 1);
         }
     }
 
@@ -95,12 +128,12 @@ class CompactionSystemTest {
                 .isEqualTo(7);
     }
 
-    private double deletedRows(GrapeNode node) {
+    private double gauge(GrapeNode node, String name) {
         return node.statusPages()
                 .get("/metrics", "")
                 .body()
                 .lines()
-                .filter(line -> line.startsWith("grape_store_deleted_rows "))
+                .filter(line -> line.startsWith(name + " "))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
                 .sum();
     }

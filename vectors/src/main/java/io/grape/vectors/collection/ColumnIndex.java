@@ -120,6 +120,11 @@ final class ColumnIndex {
         return graphIndexer == null ? 0 : graphIndexer.progress();
     }
 
+    long remappedNodes() {
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null ? 0 : graphIndexer.counters().remappedNodes();
+    }
+
     /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
     @HotPath
     long backlogBytes() {
@@ -142,7 +147,21 @@ final class ColumnIndex {
 
     /** Returns whether indexing may proceed. The policy applies only while a graph is being built. */
     boolean mayIndex(IndexingPolicy policy) {
-        return state != IndexState.BUILDING || policy.mayIndex(backlogBytes(), config.maxUnindexedBytes());
+        if (state != IndexState.BUILDING) {
+            return true;
+        }
+        // A remap that waited for the end of a bulk load would hold up its compaction, while the garbage grows.
+        boolean isRemapping = indexedRows() == 0 && isRestoring();
+        return isRemapping
+                ? !policy.shouldYield()
+                : policy.mayIndex(backlogBytes(), config.maxUnindexedBytes()) || isRestoring();
+    }
+
+    /** Returns {@link PointStore#isRestoringGraph}, or false if the column needs no graph or cannot get one. */
+    boolean isRestoring() {
+        return (state == IndexState.BUILDING || state == IndexState.SMALL)
+                && unindexedRows() > 0
+                && store.isRestoringGraph(column);
     }
 
     /** Returns statistics for monitoring. The values are not read atomically. */

@@ -15,11 +15,8 @@ import org.agrona.concurrent.SystemNanoClock;
  * thread unless noted.
  */
 public final class IndexBuilder implements Agent {
-    /**
-     * Nodes maintained per duty cycle when there is no backlog. Each takes a few microseconds, compared with about
-     * 250 for an insertion.
-     */
-    private static final int MAINTENANCE_NODES_PER_CYCLE = 4;
+    /** Maintenance steps per duty cycle when there is no backlog. Each costs about one insertion or less. */
+    private static final int MAINTENANCE_STEPS_PER_CYCLE = 4;
 
     private final IndexingPolicy policy;
 
@@ -125,7 +122,7 @@ public final class IndexBuilder implements Agent {
             return index.checkpointIfRequested();
         }
         if (index.backlogRows() == 0) {
-            return index.buildWork(MAINTENANCE_NODES_PER_CYCLE);
+            return index.buildWork(MAINTENANCE_STEPS_PER_CYCLE);
         }
         if (expectsSearches) {
             index.expectSearches();

@@ -12,7 +12,7 @@ import org.agrona.concurrent.Agent;
 /**
  * Agent that inserts rows in parallel with an {@link IndexBuilder} when a collection has a large backlog.
  *
- * <p>The builder remains responsible for opening, checkpointing and repairing graphs, and for logging warnings. With
+ * <p>The builder remains responsible for opening, checkpointing and remapping graphs, and for logging warnings. With
  * workers, a graph's edges depend on thread timing, so replicas may return different approximate results.
  */
 public final class IndexWorker implements Agent {

@@ -17,6 +17,11 @@ public interface IndexingPolicy {
      */
     boolean mayIndex(long unindexedBytes, long maxUnindexedBytes);
 
+    /** Returns whether work that no search depends on should pause, because reads are late. */
+    default boolean shouldYield() {
+        return false;
+    }
+
     /** Returns whether searches are arriving, in which case half of the indexing threads pause. */
     default boolean isSearching() {
         return false;

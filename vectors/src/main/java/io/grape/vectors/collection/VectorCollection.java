@@ -170,6 +170,16 @@ public final class VectorCollection implements AutoCloseable {
         return sum(ColumnIndex::unindexedRows);
     }
 
+    /** Returns whether a graph is still being remapped after a compaction, or has nodes that await reinsertion. */
+    public boolean isRestoringGraphs() {
+        return sum(index -> index.isRestoring() ? 1 : 0) > 0;
+    }
+
+    /** Returns the number of graph nodes that a compaction has remapped into this collection since it was opened. */
+    public long remappedNodes() {
+        return sum(ColumnIndex::remappedNodes);
+    }
+
     /** Returns whether the writer should wait for indexing to catch up. */
     @HotPath
     public boolean isBacklogFull() {

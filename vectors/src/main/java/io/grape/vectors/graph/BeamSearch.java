@@ -65,6 +65,7 @@ final class BeamSearch {
     private int visitedCount;
 
     private WorkMeter meter = WorkMeter.UNLIMITED;
+    private long ignoredSequence;
     private int bound;
     private int ef;
     private int maxCopies;
@@ -101,6 +102,12 @@ final class BeamSearch {
         // The distance growth model does not apply to inner products.
         minExpansions = scorer.isInnerProduct() ? ef : DistanceGrowth.minExpansions(ef, rank);
         terminationFactor = graph.growth().terminationFactor(ef, rank);
+    }
+
+    /** Makes subsequent searches ignore the nodes that are deleted as of a sequence number, or none if it is 0. */
+    @HotPath
+    void ignoreDeleted(long sequence) {
+        ignoredSequence = sequence;
     }
 
     /** Searches the nodes below {@code nodeBound} for the scorer's query. The results are in {@link #beam}. */
@@ -394,7 +401,8 @@ final class BeamSearch {
             count = scorer.codes().score(candidates, count, threshold, distances);
         }
         for (int i = 0; i < count; i++) {
-            if (!(distances[i] > threshold)) {
+            if (!(distances[i] > threshold)
+                    && (ignoredSequence == 0 || graph.rows().isLiveAt(candidates[i], ignoredSequence))) {
                 beam.offer(candidates[i], distances[i]);
             }
         }

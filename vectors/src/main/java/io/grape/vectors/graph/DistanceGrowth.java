@@ -8,6 +8,9 @@ import io.grape.platform.HotPath;
  * <p>The squared distance of the r-th neighbor is about {@code (r / n)^e} times that of the n-th, where e is 2
  * divided by the intrinsic dimension of the data (Levina and Bickel, NIPS 2004). This class averages e over the
  * inserted rows. It is updated under the graph's lock and may be read by any thread.
+ *
+ * <p>The average includes the larger exponents of the graph's early, sparse stages, and the cutoff is calibrated to that.
+ * Rows that only replace others may therefore raise the estimate, but not lower it.
  */
 final class DistanceGrowth {
     /** Minimum number of samples for a usable estimate. */
@@ -21,6 +24,8 @@ final class DistanceGrowth {
 
     private double sum;
     private long samples;
+    private double replacementSum;
+    private long replacementSamples;
     private volatile float exponent;
 
     /** Indicates that a search yielded no usable sample. */
@@ -40,13 +45,21 @@ final class DistanceGrowth {
                 : NO_SAMPLE;
     }
 
+    /** Records the sample of an insertion that brought the graph to {@code nodeCount} nodes. */
     @HotPath
-    void add(double sample) {
-        if (sample >= 0) {
+    void add(double sample, long nodeCount) {
+        if (sample >= 0 && samples < nodeCount) {
             sum += sample;
             samples++;
-            publish();
+        } else if (sample >= 0) {
+            replacementSum += sample;
+            if (++replacementSamples >= Math.max(MIN_SAMPLES, nodeCount / 2)) {
+                sum = Math.max(sum, replacementSum / replacementSamples * samples);
+                replacementSum = 0;
+                replacementSamples = 0;
+            }
         }
+        publish();
     }
 
     /** Restores the state saved in a checkpoint. */

@@ -42,11 +42,7 @@ final class EdgeWriter {
 
     @HotPath
     private static void write(MemorySegment memory, long links, int slot, NeighborSelector edges) {
-        if (slot < edges.diverseCount()) {
-            NodeFiles.setNeighborRelease(memory, links, slot, edges.selected(slot));
-        } else {
-            NodeFiles.setEvictableRelease(memory, links, slot, edges.selected(slot));
-        }
+        NodeFiles.setEdgeRelease(memory, links, slot, edges.selected(slot), slot >= edges.diverseCount());
     }
 
     /**
@@ -163,10 +159,11 @@ final class EdgeWriter {
         return true;
     }
 
+    /** Returns the slot of a neighbor, or {@link #MAX_DEGREE} if there is none. */
     @HotPath
     private int slotOf(MemorySegment memory, long links, int neighbor) {
         int slot = 0;
-        while (nodes.neighbor(memory, links, slot) != neighbor) {
+        while (slot < MAX_DEGREE && nodes.neighbor(memory, links, slot) != neighbor) {
             slot++;
         }
         return slot;
@@ -230,20 +227,58 @@ final class EdgeWriter {
         }
     }
 
-    /** Removes a node's edges to nodes that are deleted as of {@code sequence}. */
+    /** Applies a repair to the slots that no other thread has changed since it was computed. */
     @HotPath
-    void removeEdgesToDeleted(int node, long sequence) {
+    void redirect(int node, ListRepair repair) {
         locks.lock(node);
         try {
             MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
             long links = nodes.linksOffset(node);
-            for (int slot = 0; slot < MAX_DEGREE; slot++) {
-                int neighbor = nodes.neighbor(memory, links, slot);
-                if (neighbor >= 0 && !rows.isLiveAt(neighbor, sequence)) {
-                    nodes.removeInEdge(neighbor);
+            nodes.setDiverseSlots(node, nodes.diverseSlots(node) & ~repair.lostSlots());
+            for (int remaining = repair.lostSlots(); remaining != 0; remaining &= remaining - 1) {
+                int slot = Integer.numberOfTrailingZeros(remaining);
+                int to = repair.after(slot);
+                if (nodes.neighbor(memory, links, slot) != repair.before(slot)) {
+                    continue;
+                }
+                nodes.removeInEdge(repair.before(slot));
+                if (to >= 0 && slotOf(memory, links, to) == MAX_DEGREE) {
+                    nodes.addInEdge(to);
+                    NodeFiles.setEdgeRelease(memory, links, slot, to, repair.isEvictable(slot));
+                } else {
                     NodeFiles.setNeighborRelease(memory, links, slot, -1);
                 }
             }
+            fillFirstSlot(memory, links);
+        } finally {
+            locks.unlock(node);
+        }
+    }
+
+    /** Moves an edge to an empty first slot, by which a search that samples rows recognizes the nodes. */
+    @HotPath
+    private void fillFirstSlot(MemorySegment memory, long links) {
+        for (int slot = 1; slot < MAX_DEGREE && nodes.neighbor(memory, links, 0) < 0; slot++) {
+            int neighbor = nodes.neighbor(memory, links, slot);
+            if (neighbor >= 0) {
+                NodeFiles.setEdgeRelease(memory, links, 0, neighbor, NodeFiles.isEvictable(memory, links, slot));
+                NodeFiles.setNeighborRelease(memory, links, slot, -1);
+            }
+        }
+    }
+
+    /** Empties a slot, and returns the neighbor that it had or -1. */
+    @HotPath
+    int clear(int node, int slot) {
+        locks.lock(node);
+        try {
+            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
+            int neighbor = nodes.neighbor(memory, nodes.linksOffset(node), slot);
+            if (neighbor >= 0) {
+                NodeFiles.setNeighborRelease(memory, nodes.linksOffset(node), slot, -1);
+                nodes.removeInEdge(neighbor);
+            }
+            return neighbor;
         } finally {
             locks.unlock(node);
         }

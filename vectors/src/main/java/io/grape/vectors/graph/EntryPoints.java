@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes from which searches start: a uniform sample of all inserted nodes.
+ * The nodes from which searches start: a uniform sample of the nodes, which each consolidation draws again.
  *
  * <p>Uses reservoir sampling (Vitter's algorithm R) with a hash of the node id as the random source, so replicas
  * choose the same sample. Inserters add entries under the graph's lock. Any thread may read, and sees only fully
@@ -52,6 +52,8 @@ final class EntryPoints {
                 snapshot[i] = nodes.getAcquire(i);
             }
             groups = new EntryGroups(snapshot, new NodeDistances(files, rows));
+        } else {
+            groups = null;
         }
     }
 
@@ -60,6 +62,24 @@ final class EntryPoints {
     @Nullable
     EntryGroups groups() {
         return groups;
+    }
+
+    /** Empties a sample that no search uses. */
+    synchronized void clear() {
+        count = 0;
+        offered = 0;
+    }
+
+    /** Takes over another sample, unless it is empty. */
+    synchronized void replaceAll(EntryPoints sample) {
+        int size = sample.count();
+        if (size > 0) {
+            for (int i = 0; i < size; i++) {
+                nodes.setRelease(i, sample.node(i));
+            }
+            offered = sample.offered();
+            count = size;
+        }
     }
 
     /** Replaces entry {@code i}. */
@@ -104,7 +124,7 @@ final class EntryPoints {
         count = restored;
     }
 
-    private static long mix(long value) {
+    static long mix(long value) {
         long z = (value + 0x9E3779B97F4A7C15L) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
         return z ^ (z >>> 31);

@@ -28,6 +28,14 @@ public final class GraphInserter implements AutoCloseable {
     /** Maximum number of equal vectors among the candidates. */
     private static final int MAX_COPIES = 4;
 
+    /** A node that a removal leaves with at most this many incoming edges gets another. */
+    private static final int LOW_IN_DEGREE = 8;
+
+    private static final int RANDOM_CANDIDATES = 16;
+
+    /** Allows for the rows that are deleted or have no vector. */
+    private static final int MAX_RANDOM_DRAWS = 64;
+
     private final VectorGraph graph;
     private final NodeFiles nodes;
     private final RowVectors rows;
@@ -35,6 +43,8 @@ public final class GraphInserter implements AutoCloseable {
     private final BeamSearch search;
     private final NeighborSelector selector;
     private final EdgeWriter writer;
+    private final ListRepair repair;
+    private final int[] batch = new int[Consolidation.NODES_PER_STEP];
     private final int efConstruction;
 
     /** The {@link DistanceGrowth} sample from the last insertion. */
@@ -51,6 +61,11 @@ public final class GraphInserter implements AutoCloseable {
         this.search = new BeamSearch(graph, scorer);
         this.selector = new NeighborSelector(new NodeDistances(nodes, rows));
         this.writer = new EdgeWriter(nodes, locks, rows);
+        Consolidation consolidation = graph.consolidation();
+        this.repair = new ListRepair(
+                nodes,
+                node -> rows.isLiveAt(node, consolidation.sequence()) ? node : -1,
+                new NodeDistances(nodes, rows));
         this.efConstruction = graph.config().efConstruction();
     }
 
@@ -80,6 +95,16 @@ public final class GraphInserter implements AutoCloseable {
             graph.entries().regroup(nodes, rows);
         }
         return true;
+    }
+
+    /**
+     * Runs one step of the removal of deleted nodes, which repairs or removes at most 16 nodes.
+     *
+     * @return whether a step was due
+     * @throws io.grape.vectors.model.VectorsException with {@code DISK_FULL}, leaving the graph unchanged
+     */
+    public boolean consolidate() {
+        return graph.consolidation().step(this, batch);
     }
 
     /** Recomputes a node's code from its row. */
@@ -144,125 +169,112 @@ public final class GraphInserter implements AutoCloseable {
     }
 
     /**
-     * Selects neighbors for the prepared node among the nearest live nodes, falling back to deleted nodes if there
-     * are none.
+     * Selects neighbors for the prepared node among the nearest live nodes. Where most nodes are deleted, it also uses
+     * those, which keep the node connected until a later consolidation repairs its list.
      */
     @HotPath
     private void selectNeighbors(int node, long sequence) {
+        graph.counters().addInsertion();
         search.configure(efConstruction, MAX_DEGREE, MAX_COPIES, WorkMeter.UNLIMITED);
+        search.ignoreDeleted(graph.consolidation().sequence());
         search.run(graph.claimed());
+        if (search.beam().count() == 0) {
+            search.ignoreDeleted(0);
+            search.run(graph.claimed());
+        }
         int resultCount = Math.min(MAX_CANDIDATES, search.beam().count());
         selector.reset(node);
-        addSearchResults(resultCount, node, sequence);
-        if (selector.count() == 0) {
-            addSearchResults(resultCount, node, 0);
+        addSearchResults(resultCount, node, sequence, true);
+        if (selector.count() * MAX_CANDIDATES < resultCount * MAX_DEGREE) {
+            addSearchResults(resultCount, node, sequence, false);
+        }
+        if (graph.consolidation().sequence() > 0) {
+            addRandomCandidates(node, sequence);
         }
         selector.select();
         selector.fillWithPruned();
     }
 
+    /**
+     * A graph gets its long edges while it is small, and loses them with its first nodes. Random candidates renew them:
+     * one passes the diversity check only if no neighbor leads towards it, as at the border of a cluster.
+     */
     @HotPath
-    private void addSearchResults(int resultCount, int node, long sequence) {
+    private void addRandomCandidates(int node, long sequence) {
+        int limit = selector.count() + RANDOM_CANDIDATES;
+        for (int draw = 0; draw < MAX_RANDOM_DRAWS && selector.count() < limit; draw++) {
+            int other = Math.floorMod(EntryPoints.mix((long) node * MAX_RANDOM_DRAWS + draw), graph.indexedAcquire());
+            if (other != node
+                    && rows.isLiveAt(other, sequence)
+                    && nodes.hasNeighbors(other)
+                    && !selector.contains(other)) {
+                selector.add(other);
+            }
+        }
+    }
+
+    @HotPath
+    private void addSearchResults(int resultCount, int node, long sequence, boolean live) {
         for (int i = 0; i < resultCount; i++) {
             int other = search.beam().node(i);
-            if (other != node && rows.isLiveAt(other, sequence)) {
+            if (other != node && rows.isLiveAt(other, sequence) == live && (live || rows.hasVector(other))) {
                 selector.add(other);
             }
         }
     }
 
     /**
-     * Replaces a live node's deleted neighbors with the best of their own neighbors (FreshDiskANN, Singh et al. 2021,
-     * Algorithm 4).
+     * Replaces a node's edges to the nodes that the current consolidation removes.
      *
      * @param sequence sequence number at which deletions are evaluated
-     * @return whether the node had deleted neighbors
      */
-    @HotPath
-    boolean repair(int node, long sequence) {
-        MemorySegment[] mappings = nodes.mappingsAcquire();
-        MemorySegment memory = mappings[nodes.fileIndex(node)];
-        long links = nodes.linksOffset(node);
-        boolean evictableDeleted = false;
-        boolean diverseDeleted = false;
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(memory, links, slot);
-            if (neighbor >= 0 && !rows.isLiveAt(neighbor, sequence)) {
-                boolean evictable = NodeFiles.isEvictable(memory, links, slot);
-                evictableDeleted |= evictable;
-                diverseDeleted |= !evictable;
+    void repair(int node, long sequence) {
+        repair.compute(node, node);
+        if (repair.lostSlots() != 0) {
+            writer.redirect(node, repair);
+        }
+        for (int remaining = repair.lostSlots(); remaining != 0; remaining &= remaining - 1) {
+            int slot = Integer.numberOfTrailingZeros(remaining);
+            if (repair.after(slot) >= 0 && !repair.isEvictable(slot)) {
+                writer.addWithoutPruning(repair.after(slot), node);
             }
         }
-        if (diverseDeleted) {
-            reselectNeighbors(node, mappings, sequence);
-        } else if (evictableDeleted) {
-            // Later insertions will fill the freed slots.
-            writer.removeEdgesToDeleted(node, sequence);
-        }
-        return evictableDeleted || diverseDeleted;
-    }
-
-    /** Rebuilds a list from the node's live neighbors and the neighbors of its deleted neighbors. */
-    @HotPath
-    private void reselectNeighbors(int node, MemorySegment[] mappings, long sequence) {
-        MemorySegment memory = mappings[nodes.fileIndex(node)];
-        long links = nodes.linksOffset(node);
-        selector.reset(node);
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(memory, links, slot);
-            if (neighbor >= 0 && rows.isLiveAt(neighbor, sequence)) {
-                addIfAbsent(node, neighbor);
-            } else if (neighbor >= 0 && !NodeFiles.isEvictable(memory, links, slot)) {
-                addNeighborsOf(neighbor, node, mappings[nodes.fileIndex(neighbor)], sequence);
-            }
-        }
-        selector.select();
-        selector.fillWithPruned();
-        if (selector.selectedCount() == 0) {
-            setQuery(node);
-            selectNeighbors(node, sequence);
-        }
-        writer.replace(node, selector, sequence);
-    }
-
-    @HotPath
-    private void addNeighborsOf(int deletedNode, int node, MemorySegment memory, long sequence) {
-        long links = nodes.linksOffset(deletedNode);
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int next = nodes.neighbor(memory, links, slot);
-            if (next >= 0 && rows.isLiveAt(next, sequence)) {
-                addIfAbsent(node, next);
-            }
-        }
-    }
-
-    @HotPath
-    private void addIfAbsent(int node, int other) {
-        if (other != node && !selector.contains(other)) {
-            selector.add(other);
+        if (repair.needsReinsertion()) {
+            reinsert(node, sequence);
         }
     }
 
     /**
-     * Clears a deleted node's list and reconnects any live neighbor that loses its last incoming edge.
+     * Clears a deleted node's list and reconnects the live neighbors that are left with few incoming edges.
      *
      * @param sequence sequence number at which deletions are evaluated
      */
     @HotPath
     void remove(int node, long sequence) {
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = writer.clear(node, slot);
+            if (neighbor >= 0 && nodes.inDegree(neighbor) <= LOW_IN_DEGREE && rows.isLiveAt(neighbor, sequence)) {
+                addIncomingEdge(neighbor, sequence);
+            }
+        }
+    }
+
+    /** Adds an edge from a neighbor that has room for it. Searches for other nodes only if this one has no such edge. */
+    @HotPath
+    private void addIncomingEdge(int node, long sequence) {
         MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
         long links = nodes.linksOffset(node);
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+        int inDegree = nodes.inDegree(node);
+        for (int slot = 0; slot < MAX_DEGREE && nodes.inDegree(node) <= inDegree; slot++) {
             int neighbor = nodes.neighbor(memory, links, slot);
-            if (neighbor >= 0) {
-                NodeFiles.setNeighborRelease(memory, links, slot, -1);
-                nodes.removeInEdge(neighbor);
-                if (nodes.inDegree(neighbor) == 0 && rows.isLiveAt(neighbor, sequence)) {
-                    setQuery(neighbor);
-                    selectNeighbors(neighbor, sequence);
-                    writer.ensureIncomingEdge(neighbor, selector);
-                }
+            if (neighbor >= 0 && rows.isLiveAt(neighbor, sequence)) {
+                writer.addWithoutPruning(neighbor, node);
             }
+        }
+        if (nodes.inDegree(node) == 0) {
+            setQuery(node);
+            selectNeighbors(node, sequence);
+            writer.ensureIncomingEdge(node, selector);
         }
     }
 

@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
  *     64     8  growthSum      sum of the {@link DistanceGrowth} samples, float64
  *     72     8  growthSamples  number of samples
  *     80     8  sequence       highest sequence number whose deletions the graph may reflect
- *     88     8  barrier        sequence number of the next consolidation check
+ *     88     8  barrier        sequence number of row indexed - 1; only release 0.2 uses it
  *     96   4 D  centroid       mean of the training rows, float32
  *      +   4 E  entry          entry point node ids
  *      +   4 C  checksum       see {@link CodeChecksums}
@@ -56,7 +56,7 @@ record GraphManifest(
      * @param indexed rows below this were inserted, or skipped as deleted
      * @param offered number of nodes offered to the entry point sample
      * @param sequence highest sequence number that the graph may depend on
-     * @param barrier sequence number of the next consolidation check
+     * @param barrier sequence number at which release 0.2 resumes its checks for deleted nodes
      */
     record Progress(int indexed, long offered, long sequence, long barrier) {}
 

@@ -27,8 +27,9 @@ public final class GraphSearcher implements AutoCloseable {
      */
     @HotPath
     public int begin() {
-        unreachable = graph.unreachableAcquire();
+        // A remap publishes these in the opposite order.
         indexed = graph.indexedAcquire();
+        unreachable = graph.unreachableAcquire();
         return indexed;
     }
 

@@ -146,6 +146,18 @@ final class NodeFiles implements AutoCloseable {
         return neighbor < nodeLimit ? neighbor : -1;
     }
 
+    /** Returns whether a row has edges. Skipped and removed rows have none. */
+    @HotPath
+    boolean hasNeighbors(int node) {
+        long links = linksAddress(baseAddresses, node);
+        for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
+            if (neighbor(AddressSpace.ALL, links, slot) >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the id in a slot, which may be corrupt, or -1 if the slot is empty. */
     @HotPath
     static int uncheckedNeighbor(MemorySegment memory, long links, int slot) {
@@ -195,6 +207,12 @@ final class NodeFiles implements AutoCloseable {
     @HotPath
     static void setEvictableRelease(MemorySegment memory, long links, int slot, int neighbor) {
         SLOT.setRelease(memory, links + ((long) slot << 2), neighbor + 1 | EVICTABLE);
+    }
+
+    /** Like {@link #setNeighborRelease}, for an edge that may be evictable. */
+    @HotPath
+    static void setEdgeRelease(MemorySegment memory, long links, int slot, int neighbor, boolean evictable) {
+        SLOT.setRelease(memory, links + ((long) slot << 2), neighbor + 1 | (evictable ? EVICTABLE : 0));
     }
 
     /**
@@ -264,7 +282,14 @@ final class NodeFiles implements AutoCloseable {
             files[fileIndex(node)].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.NEIGHBOR_LIST_BYTES);
             markAllocated(end);
         }
+        COUNT.set(AddressSpace.ALL, inDegrees.address(node), 0);
         nodeLimit = node + 1;
+    }
+
+    /** Makes {@link #allocate} start again at node 0 and clear each list. Requires the graph's lock. */
+    void discardLists() {
+        allocatedNodes = 0;
+        nodeLimit = 0;
     }
 
     /**

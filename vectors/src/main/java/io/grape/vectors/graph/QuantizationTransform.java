@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Rotates and centers vectors before quantization. The centroid is computed when the first row is indexed and is
+ * Rotates and centers vectors before quantization. The centroid is computed before the first code and is
  * persisted with the graph, because every code depends on it. Immutable.
  */
 final class QuantizationTransform {
@@ -24,12 +24,14 @@ final class QuantizationTransform {
     }
 
     /**
-     * Returns the mean of the training rows, which must exist. Outliers are excluded, because a single one could
+     * Returns the mean of training rows spread evenly below {@code end}.
+     * Outliers are excluded, because a single one could
      * shift the centroid so far that all other rows get nearly identical codes.
      */
-    static float[] mean(RowVectors rows, GraphConfig config) {
+    static float[] mean(RowVectors rows, GraphConfig config, int end) {
         BitSet included = new BitSet();
-        for (int row = 0; row < config.trainingRows(); row++) {
+        for (long i = 0; i < config.trainingRows(); i++) {
+            int row = (int) (i * end / config.trainingRows());
             included.set(row, rows.hasVector(row));
         }
         // Do not center inverted rows: their codes must preserve the norm.
@@ -55,8 +57,9 @@ final class QuantizationTransform {
             }
         }
         float[] mean = new float[dimension];
+        int count = included.cardinality();
         for (int i = 0; i < mean.length; i++) {
-            mean[i] = (float) (sums[i] / included.cardinality());
+            mean[i] = (float) (sums[i] / count);
         }
         return mean;
     }

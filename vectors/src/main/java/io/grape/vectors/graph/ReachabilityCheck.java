@@ -6,7 +6,7 @@ import java.lang.foreign.Arena;
 import java.util.Arrays;
 
 /**
- * Crash recovery pass that finds the live nodes that searches may no longer reach.
+ * Finds the live nodes that searches may no longer reach after a crash or a {@link GraphRemap}.
  *
  * <p>Neighbor lists can be ahead of the recovered state in three ways:
  *
@@ -37,6 +37,9 @@ final class ReachabilityCheck {
     private final int[] slots = new int[MAX_DEGREE];
 
     private final NativeArray queue;
+    private int checked;
+    private int expanded;
+    private int isolatedCount;
     private int queued;
     private int connectedCount;
     private int prefetchSink;
@@ -58,24 +61,36 @@ final class ReachabilityCheck {
         this.reached = new long[(end >>> 6) + 1];
     }
 
-    /** Drops edges to unrecovered nodes, rebuilds the in-degrees, and returns the nodes that need reinsertion. */
-    UnreachableNodes run() {
-        for (int node = 0; node < end; node++) {
-            checkNeighbors(node);
+    /**
+     * Visits up to {@code limit} nodes, to drop edges to unrecovered nodes, rebuild the in-degrees and follow the paths
+     * from the entry points. Returns whether the check is complete.
+     */
+    boolean step(long limit) {
+        for (long i = 0; i < limit; i++) {
+            if (checked < end) {
+                checkNeighbors(checked++);
+            } else if (queued == 0) {
+                replaceIsolatedEntries();
+                for (int entry = 0; entry < entries.count(); entry++) {
+                    visit(entries.node(entry));
+                }
+            } else if (expanded < queued) {
+                expand(expanded++);
+            } else {
+                return true;
+            }
         }
-        replaceIsolatedEntries();
-        for (int i = 0; i < entries.count(); i++) {
-            visit(entries.node(i));
-        }
-        for (int i = 0; i < queued; i++) {
-            expand(i);
-        }
-        return collectUnreachable();
+        return false;
     }
 
-    /** Returns the number of nodes with at least one neighbor. */
-    int connectedCount() {
-        return connectedCount;
+    /** Has a node reported even if it is reachable. */
+    void markDegraded(int node) {
+        degraded[node >>> 6] |= 1L << node;
+    }
+
+    /** Returns the number of nodes that have a neighbor or were reported by {@link #collectUnreachable}. */
+    int nodeCount() {
+        return connectedCount + isolatedCount;
     }
 
     private void checkNeighbors(int node) {
@@ -95,7 +110,7 @@ final class ReachabilityCheck {
         }
         connectedCount += retained > 0 ? 1 : 0;
         if (retained == 0 || 2 * dropped > retained) {
-            degraded[node >>> 6] |= 1L << node;
+            markDegraded(node);
         }
     }
 
@@ -159,7 +174,8 @@ final class ReachabilityCheck {
         }
     }
 
-    private UnreachableNodes collectUnreachable() {
+    /** Returns the nodes that need reinsertion. Call once, when the check is complete. */
+    UnreachableNodes collectUnreachable() {
         long sequence = rows.sequence();
         long[] bits = new long[degraded.length];
         int[] unreachable = new int[1 << 6];
@@ -172,6 +188,7 @@ final class ReachabilityCheck {
                 if (node < end && rows.isLiveAt(node, sequence)) {
                     bits[word] |= Long.lowestOneBit(remainingBits);
                     unreachable = count == unreachable.length ? Arrays.copyOf(unreachable, 2 * count) : unreachable;
+                    isolatedCount += isEmpty(node) ? 1 : 0;
                     unreachable[count++] = node;
                 }
             }

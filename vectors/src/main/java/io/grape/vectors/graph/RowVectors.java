@@ -60,6 +60,12 @@ public interface RowVectors {
     /** Returns the sequence number at which the row was replaced or deleted, or {@link #LATEST} if it is live. */
     long deletedAt(int row);
 
+    /** Returns the number of rows that were replaced or deleted up to a published sequence number. */
+    int deletionCount(long sequence);
+
+    /** Returns the row of deletion {@code index}. Deletions are ordered by sequence number. */
+    int deletedRow(int index);
+
     /** Estimates by sampling whether most rows from {@code first} onwards are deleted as of {@code sequence}. */
     default boolean areMostlyDeleted(int first, long sequence) {
         long end = rowCount();

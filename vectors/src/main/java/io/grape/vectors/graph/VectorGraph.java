@@ -30,13 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class VectorGraph implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(VectorGraph.class);
-    /**
-     * Minimum number of operations between consolidation barriers. The interval grows with the number of indexed
-     * rows.
-     */
-    private static final long MIN_BARRIER_INTERVAL = 64;
+    /** Minimum number of rows between checks for a mostly deleted backlog. The interval grows with the graph. */
+    private static final long MIN_CATCH_UP_INTERVAL = 64;
 
-    private static final int BARRIER_INTERVAL_DIVISOR = 16;
+    private static final int CATCH_UP_INTERVAL_DIVISOR = 16;
     private static final long LARGE_BACKLOG_ROWS = 16_384;
 
     private final Path directory;
@@ -50,6 +47,8 @@ public final class VectorGraph implements AutoCloseable {
     private final List<GraphInserter> inserters = new ArrayList<>();
     private final Object checkpointLock = new Object();
     private final DirtyMarker dirtyMarker;
+    private final Consolidation consolidation;
+    private final GraphCounters counters = new GraphCounters();
     private float[] centroid = {};
     private volatile @Nullable QuantizationTransform transform;
     private volatile int claimed;
@@ -63,7 +62,7 @@ public final class VectorGraph implements AutoCloseable {
 
     private volatile long insertedCount;
     private volatile long removedCount;
-    private volatile long barrier = MIN_BARRIER_INTERVAL;
+    private long nextCatchUpRow;
     /** Rows appended before this sequence number are inserted as of it. */
     private volatile long minInsertSequence;
 
@@ -74,6 +73,7 @@ public final class VectorGraph implements AutoCloseable {
         NodeLayout layout = new NodeLayout(config.dimension(), config.nodesPerFile());
         this.nodes = new NodeFiles(directory, layout, config.seed(), budget);
         this.dirtyMarker = new DirtyMarker(directory);
+        this.consolidation = new Consolidation(this, nodes, rows);
         this.checksums = new CodeChecksums(nodes);
         this.rotation = new Rotation(layout.paddedDimension(), config.seed());
     }
@@ -133,7 +133,6 @@ public final class VectorGraph implements AutoCloseable {
         }
         growth.restore(manifest.growth().sum(), manifest.growth().samples());
         initTransform(manifest.centroid());
-        barrier = progress.barrier();
         minInsertSequence = catchUpSequence(upTo);
         manifestToVerify = manifest;
         verified = false;
@@ -151,8 +150,9 @@ public final class VectorGraph implements AutoCloseable {
         dirtyMarker.beginUpdate();
         try (Arena arena = Arena.ofConfined()) {
             ReachabilityCheck check = new ReachabilityCheck(nodes, rows, entries, upTo, arena);
-            unreachable = check.run();
-            insertedCount = check.connectedCount();
+            check.step(Long.MAX_VALUE);
+            unreachable = check.collectUnreachable();
+            insertedCount = check.nodeCount();
             reachabilityChecked = true;
             entries.regroup(nodes, rows);
         } finally {
@@ -163,6 +163,24 @@ public final class VectorGraph implements AutoCloseable {
                 directory,
                 unreachable.count(),
                 upTo);
+    }
+
+    /** Makes the nodes that a {@link GraphRemap} has written, as of a sequence number, available to all threads. */
+    synchronized void publishRemapped(
+            int end, long sequence, EntryPoints sample, ReachabilityCheck check, VectorGraph source) {
+        // Only a dirty graph is checkpointed.
+        dirtyMarker.beginUpdate();
+        dirtyMarker.endUpdate();
+        entries.replaceAll(sample);
+        entries.regroup(nodes, rows);
+        unreachable = check.collectUnreachable();
+        insertedCount = check.nodeCount();
+        synchronized (source) {
+            growth.restore(source.growth.sum(), source.growth.samples());
+        }
+        minInsertSequence = sequence;
+        claimed = end;
+        indexed = end;
     }
 
     private static void deleteFiles(Path directory) {
@@ -207,6 +225,10 @@ public final class VectorGraph implements AutoCloseable {
         insertedCount += count;
     }
 
+    synchronized void setNodeCount(long count) {
+        removedCount = insertedCount - count;
+    }
+
     synchronized void addRemoved(long count) {
         removedCount += count;
     }
@@ -230,7 +252,7 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * Claims the next row to insert. Returns -1 if no row is ready, the barrier blocks it, or the graph is still
+     * Claims the next row to insert. Returns -1 if no row is ready or the graph is still
      * being verified.
      */
     synchronized int claim(GraphInserter inserter) {
@@ -242,12 +264,12 @@ public final class VectorGraph implements AutoCloseable {
             if (rows.rowCount() < config.trainingRows()) {
                 return -1;
             }
-            initTransform(QuantizationTransform.mean(rows, config));
+            initTransform(QuantizationTransform.mean(rows, config, config.trainingRows()));
             minInsertSequence = catchUpSequence(0);
-            barrier = Math.max(barrier, minInsertSequence);
         }
-        if (rows.createdAt(node) > barrier) {
-            return -1;
+        if (node >= nextCatchUpRow && rows.rowCount() - node >= LARGE_BACKLOG_ROWS) {
+            nextCatchUpRow = node + Math.max(MIN_CATCH_UP_INTERVAL, node / CATCH_UP_INTERVAL_DIVISOR);
+            minInsertSequence = Math.max(minInsertSequence, catchUpSequence(node));
         }
         nodes.allocate(node, rows.nextFileBytes());
         dirtyMarker.beginUpdate();
@@ -260,7 +282,8 @@ public final class VectorGraph implements AutoCloseable {
     synchronized void complete(GraphInserter inserter, boolean inserted, double growthSample) {
         if (inserted) {
             insertedCount++;
-            growth.add(growthSample);
+            growth.add(growthSample, nodeCount());
+            consolidation.onInserted(inserter.currentNode);
             entries.offer(inserter.currentNode);
         }
         inserter.currentNode = GraphInserter.IDLE;
@@ -288,41 +311,14 @@ public final class VectorGraph implements AutoCloseable {
         return Math.max(minInsertSequence, rows.createdAt(row));
     }
 
-    /**
-     * Returns the sequence number of the next consolidation check. Later rows are not inserted until the barrier
-     * advances.
-     */
-    long barrier() {
-        return barrier;
+    /** Returns a sequence number such that every row deleted by then is either indexed or will be skipped. */
+    long indexedSequence() {
+        long sequence = rows.sequence();
+        int next = indexed;
+        return next < rows.rowCount() ? Math.min(sequence, insertSequence(next)) : sequence;
     }
 
-    /** Returns whether exactly the rows up to the barrier have been indexed. */
-    synchronized boolean isBarrierReached() {
-        return rows.sequence() >= barrier
-                && claimed == indexed
-                && transform != null
-                && (claimed >= rows.rowCount() || rows.createdAt(claimed) > barrier);
-    }
-
-    /** Returns whether the next row is waiting for the barrier to advance. */
-    synchronized boolean isBlockedByBarrier() {
-        return claimed < rows.rowCount() && rows.createdAt(claimed) > barrier;
-    }
-
-    /**
-     * Advances to the first later barrier at or after the given sequence number. Skips to the current sequence number
-     * if the backlog is large and mostly deleted.
-     */
-    synchronized void advanceBarrier(long minSequence) {
-        long step = Math.max(MIN_BARRIER_INTERVAL, indexed / BARRIER_INTERVAL_DIVISOR);
-        barrier += step * Math.max(1, Math.ceilDiv(minSequence - barrier, step));
-        if (rows.rowCount() - claimed >= LARGE_BACKLOG_ROWS) {
-            minInsertSequence = Math.max(minInsertSequence, catchUpSequence(claimed));
-            barrier = Math.max(barrier, minInsertSequence);
-        }
-    }
-
-    private void initTransform(float[] mean) {
+    synchronized void initTransform(float[] mean) {
         float[] padded = new float[nodes.layout().paddedDimension()];
         System.arraycopy(mean, 0, padded, 0, mean.length);
         centroid = mean;
@@ -391,7 +387,7 @@ public final class VectorGraph implements AutoCloseable {
         }
         return new GraphManifest(
                 config,
-                new GraphManifest.Progress(upTo, entries.offered(), sequence, barrier),
+                new GraphManifest.Progress(upTo, entries.offered(), sequence, rows.createdAt(upTo - 1)),
                 new GraphManifest.Fingerprints(rows.fingerprint(0), rows.fingerprint(upTo - 1), codeChecksums),
                 new GraphManifest.Growth(growth.sum(), growth.samples()),
                 centroid,
@@ -441,6 +437,15 @@ public final class VectorGraph implements AutoCloseable {
 
     void setUnreachableRelease(UnreachableNodes remaining) {
         unreachable = remaining;
+    }
+
+    /** Returns the work done since the graph was opened. */
+    public GraphCounters counters() {
+        return counters;
+    }
+
+    Consolidation consolidation() {
+        return consolidation;
     }
 
     DirtyMarker dirtyMarker() {

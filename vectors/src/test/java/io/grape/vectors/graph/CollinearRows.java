@@ -62,6 +62,16 @@ class CollinearRows implements RowVectors {
     }
 
     @Override
+    public int deletionCount(long sequence) {
+        return 0;
+    }
+
+    @Override
+    public int deletedRow(int index) {
+        throw new IndexOutOfBoundsException(index);
+    }
+
+    @Override
     public long createdAt(int row) {
         return row;
     }

@@ -29,7 +29,6 @@ class VectorReadsTest {
                         directory, GraphConfig.of(dimension), rows, new DiskBudget(1L << 30, _ -> Long.MAX_VALUE));
                 GraphInserter inserter = graph.newInserter();
                 GraphSearcher searcher = new GraphSearcher(graph)) {
-            graph.advanceBarrier(ROWS);
             IntStream.range(0, ROWS - 20).forEach(_ -> inserter.insertNext());
             rows.read.clear();
             IntStream.range(0, 20).forEach(_ -> inserter.insertNext());

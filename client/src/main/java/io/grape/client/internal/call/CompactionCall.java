@@ -23,15 +23,17 @@ public final class CompactionCall {
 
     private final RequestRouter router;
     private final CollectionInfo collection;
+    private final boolean rebuildsGraphs;
     private final long requestId = new SecureRandom().nextLong();
     private final List<CompactionResult.Replica> finished = new ArrayList<>();
     private final TreeMap<Integer, GrapeException> failuresByNode = new TreeMap<>();
 
     private record Target(Position after, int nodeId) {}
 
-    public CompactionCall(RequestRouter router, CollectionInfo collection) {
+    public CompactionCall(RequestRouter router, CollectionInfo collection, boolean rebuildsGraphs) {
         this.router = router;
         this.collection = collection;
+        this.rebuildsGraphs = rebuildsGraphs;
     }
 
     /** @param positions for each group, the position that its replicas must reach first */
@@ -71,10 +73,11 @@ public final class CompactionCall {
             return true;
         }
         int groupId = target.after().groupId();
-        ClientRequest request = router.request()
-                .compact(collection, requestId, target.after().index())
-                .toGroup(groupId)
-                .toNode(target.nodeId());
+        long afterIndex = target.after().index();
+        ClientRequest encoded = rebuildsGraphs
+                ? router.request().rebuild(collection, requestId, afterIndex)
+                : router.request().compact(collection, requestId, afterIndex);
+        ClientRequest request = encoded.toGroup(groupId).toNode(target.nodeId());
         try {
             CompactionResult.Replica state = router.await(request, (buffer, offset, positions) -> {
                 var reply = new CompactionReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());

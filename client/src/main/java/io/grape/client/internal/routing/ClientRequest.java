@@ -37,6 +37,7 @@ import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestEncoder;
+import io.grape.codecs.sbe.RebuildCollectionEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
@@ -289,6 +290,12 @@ public final class ClientRequest {
 
     public ClientRequest compact(CollectionInfo collection, long requestId, long afterIndex) {
         var encoder = new CompactCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.requestId(requestId).afterIndex(afterIndex);
+        return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    public ClientRequest rebuild(CollectionInfo collection, long requestId, long afterIndex) {
+        var encoder = new RebuildCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.requestId(requestId).afterIndex(afterIndex);
         return finishEncoding(encoder.limit()).inCollection(collection);
     }

@@ -49,6 +49,11 @@ public final class StoreMetrics {
                 mapped -> mapped.points().stats().deletedRows());
         sumGauge(
                 registrar,
+                "grape_store_remapped_nodes",
+                "Graph nodes that the last compaction of each store kept instead of inserting them again.",
+                mapped -> mapped.collection().remappedNodes());
+        sumGauge(
+                registrar,
                 "grape_store_segments",
                 "Vector store segment files.",
                 mapped -> mapped.points().stats().segments());

@@ -13,6 +13,7 @@ import io.grape.codecs.sbe.JoinClusterDecoder;
 import io.grape.codecs.sbe.MoveShardDecoder;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
+import io.grape.codecs.sbe.RebuildCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.platform.HotPath;
@@ -60,6 +61,10 @@ public record AdminAction(long correlationId, Operation operation, String target
                 collection(request, catalog) + ", run "
                         + Long.toHexString(
                                 request.decode(new CompactCollectionDecoder()).requestId());
+            case REBUILD_COLLECTION ->
+                collection(request, catalog) + ", run "
+                        + Long.toHexString(
+                                request.decode(new RebuildCollectionDecoder()).requestId());
             case JOIN_CLUSTER -> request.decode(new JoinClusterDecoder()).endpoint();
             case CHANGE_NODE -> {
                 ChangeNodeDecoder change = request.decode(new ChangeNodeDecoder());

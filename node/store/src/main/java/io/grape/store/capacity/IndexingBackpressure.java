@@ -75,6 +75,11 @@ public final class IndexingBackpressure implements IndexingPolicy {
     }
 
     @Override
+    public boolean shouldYield() {
+        return workload.shouldYield();
+    }
+
+    @Override
     public boolean isSearching() {
         return workload.isSearching();
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collectionId collection id, or the negative id of a staging store
  * @param installedAt origin of the store's directory: 0 if created locally, the snapshot index if installed from a
- *     snapshot, or the negated sequence number of the source store if created by compaction
+ *     snapshot, or at most the negated sequence number of the source store if created by compaction
  * @param manifest row counts, sequence number and files at the checkpoint
  * @param checksums CRC32C of each block of each file, as read through {@link StoreImage}
  */
@@ -38,7 +38,7 @@ public record StoreSection(int collectionId, long installedAt, StoreManifest man
     }
 
     /** Parses the {@code installedAt} value from a store's directory name. */
-    static long installedAt(Path directory) {
+    public static long installedAt(Path directory) {
         String name = directory.getFileName().toString();
         int separator = Math.max(name.indexOf('@'), name.indexOf('~'));
         long number = separator < 0 ? 0 : Long.parseLong(name.substring(separator + 1));

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a store is compacted without being asked. A store that is being written waits until two thirds of it
- * are garbage, which bounds write amplification. Once the writes subside, a fifth is enough.
+ * are garbage, which bounds write amplification. Half is enough while writes only trickle in, and a fifth once they
+ * stop. At a fifth, a steady trickle would have four rows copied for each one that it writes.
  *
  * <p>Confined to the apply thread.
  */
@@ -26,10 +27,10 @@ final class CompactionPolicy {
     private static final long SMALL_STORE_BYTES = 256L << 20;
     private static final int SMALL_STORE_BUDGET_DIVISOR = 4;
 
-    /** A store is idle after this long with at most {@link #MAX_IDLE_WRITES} writes. */
+    /** A store is idle after this long without writes, or with a trickle if half of it is garbage. */
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long MAX_IDLE_WRITES = 256;
+    private static final long MAX_TRICKLE_WRITES = 256;
     private static final long MIN_IDLE_GARBAGE_BYTES = 64 << 10;
     private static final int IDLE_LIVE_BYTES_PER_GARBAGE_BYTE = 4;
 
@@ -68,8 +69,9 @@ final class CompactionPolicy {
     }
 
     private boolean isIdle(PointStore store, long nowNs) {
+        long maxWrites = store.garbageBytes() >= store.liveBytes() ? MAX_TRICKLE_WRITES : 0;
         Observation since = observations.get(store);
-        if (since == null || store.sequence() - since.sequence() > MAX_IDLE_WRITES) {
+        if (since == null || store.sequence() - since.sequence() > maxWrites) {
             observations.put(store, new Observation(store.sequence(), nowNs));
             return false;
         }

@@ -72,6 +72,7 @@ public final class CompactionScheduler {
     private long nextRequestPollNs;
     private long nextCheckNs;
     private long minIndexLag;
+    private long lastIndexingProgress;
     private long lastProgressNs;
     private volatile @Nullable String targetDirectory;
 
@@ -185,7 +186,8 @@ public final class CompactionScheduler {
         if (collection != null) {
             MappedStore mapped = MappedStore.of(collection.store());
             releaseJournalSpace.run();
-            if (StoreCompaction.hasGarbage(mapped.points())) {
+            if (StoreCompaction.hasGarbage(mapped.points())
+                    || (isRebuildRequested() && mapped.points().hasGraphs())) {
                 mapped.disk().refresh();
                 requireSpace(mapped, mapped.points().liveBytes());
                 start(collection.id(), mapped, nowNs);
@@ -195,6 +197,10 @@ public final class CompactionScheduler {
             }
         }
         return 1;
+    }
+
+    private boolean isRebuildRequested() {
+        return request != null && request.rebuildsGraphs();
     }
 
     private int startIfDue(long nowNs) {
@@ -224,18 +230,15 @@ public final class CompactionScheduler {
 
     private void start(int collectionId, MappedStore source, long nowNs) {
         PointStore points = source.points();
-        long startSequence = StoreCompaction.startSequence(points);
-
+        // A rebuild needs no write since the last compaction, but its directory must still get a new name.
+        long origin =
+                Math.min(-StoreCompaction.startSequence(points), StoreSection.installedAt(points.directory()) - 1);
         StoreSection section =
-                new StoreSection(collectionId, -startSequence, StoreCompaction.targetManifest(points), new int[0][]);
-        if (section.directoryName().equals(source.directoryName())) {
-            // Garbage implies a write since the last compaction. Continuing would delete the source.
-            throw new IllegalStateException("cannot compact " + points.directory() + " into itself");
-        }
+                new StoreSection(collectionId, origin, StoreCompaction.targetManifest(points), new int[0][]);
         targetDirectory = section.directoryName();
         MappedStore target = MappedStore.of(opener.open(directory.prepareStorePath(section.directoryName()), section));
         target.setDamagePolicy(directory.damage());
-        StoreCompaction compaction = new StoreCompaction(points, target.points());
+        StoreCompaction compaction = new StoreCompaction(points, target.points(), isRebuildRequested());
         minIndexLag = Long.MAX_VALUE;
         activeJob = new Job(
                 collectionId,
@@ -277,16 +280,7 @@ public final class CompactionScheduler {
         if (!job.compaction().copy(budget)) {
             return 1;
         }
-        // Compare the backlogs, because the old store also has unindexed rows when writes outpace indexing.
-        long extraUnindexed = job.target().unindexedRows() - job.source().unindexedRows();
-        long extraPending = job.target().payloadIndex().pendingRows()
-                - job.source().payloadIndex().pendingRows();
-        long indexLag = Math.max(extraUnindexed, extraPending);
-        if (indexLag < minIndexLag) {
-            minIndexLag = indexLag;
-            lastProgressNs = nowNs;
-        }
-        if (indexLag > MAX_UNINDEXED_ROWS && nowNs - lastProgressNs < CUTOVER_TIMEOUT_NS) {
+        if (awaitsIndexes(job, nowNs)) {
             return 0;
         }
         job.compaction().finish();
@@ -296,11 +290,30 @@ public final class CompactionScheduler {
         replaced.add(job.source().points().directory());
         policy.onCompacted(nowNs);
         LOG.info(
-                "Compaction finished: collection={} rows={} durationMs={}",
+                "Compaction finished: collection={} rows={} remappedNodes={} durationMs={}",
                 job.collectionId(),
                 job.target().points().rowCount(),
+                job.target().collection().remappedNodes(),
                 TimeUnit.NANOSECONDS.toMillis(nowNs - job.startNs()));
         return 1;
+    }
+
+    /** Returns whether the new store's indexes are behind those of the old one, and still advancing. */
+    private boolean awaitsIndexes(Job job, long nowNs) {
+        // Compare the backlogs, because the old store also has unindexed rows when writes outpace indexing.
+        long extraUnindexed = job.target().unindexedRows() - job.source().unindexedRows();
+        long extraPending = job.target().payloadIndex().pendingRows()
+                - job.source().payloadIndex().pendingRows();
+        long indexLag = Math.max(extraUnindexed, extraPending);
+        // A remap needs the old store, and shortens the backlog only in its last step.
+        boolean isRemapping = job.target().collection().isRestoringGraphs();
+        long indexingProgress = job.target().collection().indexingProgress();
+        if (indexLag < minIndexLag || (isRemapping && indexingProgress != lastIndexingProgress)) {
+            minIndexLag = indexLag;
+            lastProgressNs = nowNs;
+        }
+        lastIndexingProgress = indexingProgress;
+        return (isRemapping || indexLag > MAX_UNINDEXED_ROWS) && nowNs - lastProgressNs < CUTOVER_TIMEOUT_NS;
     }
 
     /** Aborts the running compaction, if any. The next checkpoint deletes its files. */

@@ -1,11 +1,13 @@
 package io.grape.store.query;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.CompactCollectionDecoder;
 import io.grape.codecs.sbe.CompactionReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.RebuildCollectionDecoder;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Rejections;
@@ -25,8 +27,17 @@ final class CompactHandler implements ReadHandler {
 
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+        if (request.operation() == Operation.REBUILD_COLLECTION) {
+            RebuildCollectionDecoder message = request.decode(new RebuildCollectionDecoder());
+            return poll(request, group, message.requestId(), message.afterIndex(), true);
+        }
         CompactCollectionDecoder message = request.decode(new CompactCollectionDecoder());
-        if (group.appliedIndex().getAsLong() < message.afterIndex()) {
+        return poll(request, group, message.requestId(), message.afterIndex(), false);
+    }
+
+    private ErrorCode poll(
+            RequestView request, HostedGroup group, long requestId, long afterIndex, boolean rebuildsGraphs) {
+        if (group.appliedIndex().getAsLong() < afterIndex) {
             return ErrorCode.BACK_PRESSURE;
         }
         Collection collection = group.state().stores().collections().byId(request.collectionId());
@@ -34,9 +45,9 @@ final class CompactHandler implements ReadHandler {
             return Rejections.unknownCollection(request);
         }
         CompactionRequests requests = group.state().stores().compactionRequests();
-        CompactionRequests.Request compaction = requests.find(message.requestId());
+        CompactionRequests.Request compaction = requests.find(requestId);
         if (compaction == null) {
-            compaction = requests.submit(message.requestId(), collection.id(), diskBytes(collection));
+            compaction = requests.submit(requestId, collection.id(), rebuildsGraphs, diskBytes(collection));
         }
         boolean isDone = compaction.outcome().isDone();
         if (compaction.outcome().isCompletedExceptionally()) {

@@ -22,6 +22,7 @@ final class ReadHandlers {
                 .add(Operation.EXPORT_ROWS, new ExportHandler(context, replies))
                 .add(Operation.LIST_COLLECTIONS, new ListCollectionsHandler(replies))
                 .add(Operation.COMPACT_COLLECTION, new CompactHandler(replies))
+                .add(Operation.REBUILD_COLLECTION, new CompactHandler(replies))
                 .add(Operation.STATUS, new StatusHandler(context, replies))
                 .add(Operation.ROUTE_QUERY, new RouteQueryHandler(context, replies))
                 .build();

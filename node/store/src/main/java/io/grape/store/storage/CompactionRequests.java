@@ -21,10 +21,12 @@ public final class CompactionRequests {
      * One client's request.
      *
      * @param collectionId the collection to compact
+     * @param rebuildsGraphs whether to build the graphs again instead of remapping them, even without garbage
      * @param bytesBefore size of its store when the request arrived
      * @param outcome completes once the old files are deleted, or fails with a {@link GrapeException}
      */
-    public record Request(int collectionId, long bytesBefore, CompletableFuture<Boolean> outcome) {}
+    public record Request(
+            int collectionId, boolean rebuildsGraphs, long bytesBefore, CompletableFuture<Boolean> outcome) {}
 
     /** Returns the request with a client-chosen id, or null. */
     public synchronized @Nullable Request find(long requestId) {
@@ -32,13 +34,13 @@ public final class CompactionRequests {
     }
 
     /** Queues a request, unless one has this id already, and returns it. */
-    public synchronized Request submit(long requestId, int collectionId, long bytesBefore) {
+    public synchronized Request submit(long requestId, int collectionId, boolean rebuildsGraphs, long bytesBefore) {
         if (requests.size() == MAX_REQUESTS) {
             requests.pollFirstEntry();
         }
         hasPending = true;
         return requests.computeIfAbsent(
-                requestId, _ -> new Request(collectionId, bytesBefore, new CompletableFuture<>()));
+                requestId, _ -> new Request(collectionId, rebuildsGraphs, bytesBefore, new CompletableFuture<>()));
     }
 
     /** Returns whether {@link #next} may return a request. Takes no lock. */

@@ -264,8 +264,14 @@ class IndexingBackpressureTest {
                 points.remove(0, id);
             }
             fill(points, 16, 300, 100);
+            IndexingBackpressure.Gate gate = IndexingBackpressure.NONE.newGate();
 
-            assertThat(writesAdmittedWithoutInsertions(points)).isBetween(5, 15);
+            for (int write = 0; write < 40; write++) {
+                assertThat(points.isBacklogFull()).isTrue();
+                assertThat(gate.shouldThrottle(points, 1)).isFalse();
+                points.buildWork(2);
+            }
+            assertThat(points.indexingProgress()).isGreaterThan(points.indexedRows());
         }
     }
 
@@ -305,7 +311,7 @@ class IndexingBackpressureTest {
         VectorCollection points = VectorCollection.open(
                 PointStoreConfig.of(directory, List.of(Column.dense(0, 16, Metric.EUCLIDEAN)), 1L << 30),
                 new IndexConfig(true, 1, 1, GraphConfig::of));
-        fill(points, 16, 0, 300);
+        fill(points, 16, (int) points.points().rowCount(), 300);
         points.buildWork(4);
         return points;
     }

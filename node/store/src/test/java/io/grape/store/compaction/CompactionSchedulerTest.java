@@ -213,6 +213,24 @@ class CompactionSchedulerTest {
         assertThat(store().points().rowCount()).isEqualTo(POINTS);
     }
 
+    @Test
+    void trickleOfWritesDefersCompactionUntilHalfIsGarbage() {
+        int live = 2_000;
+        for (int id = POINTS; id < live; id++) {
+            original.points().upsert(0, id, 1, vector, 0, vector, 0, 0);
+        }
+        runCycles(CYCLES_PER_SECOND);
+        closer.remove().run();
+        MappedStore trickled = store();
+        int writes = 0;
+        while (store() == trickled && writes < 2 * live) {
+            trickled.points().upsert(0, writes % live, WRITES + ++writes, newVector(), 0, vector, 0, 0);
+            runCycles(CYCLES_PER_SECOND / 10);
+        }
+
+        assertThat(writes).isBetween(live * 3 / 4, live * 5 / 4);
+    }
+
     private UnsafeBuffer newVector() {
         vector.putFloat(0, vector.getFloat(0) + 1);
         return vector;

@@ -140,7 +140,7 @@ class PowerCutScenario {
         long stamp = cluster.latestStamp(replica, 1);
         replica.checkpoints().request();
         cluster.runUntil("log compaction", () -> replica.log().firstIndex() > index);
-        replica.machine().stores().compactionRequests().submit(1, 1, 0);
+        replica.machine().stores().compactionRequests().submit(1, 1, false, 0);
         CrashTestSupport.runUntilCrash(step, () -> cluster.runUntil("the crash", () -> false));
         assertThat(replica.appliedIndex()).isEqualTo(index);
         cluster.kill(1);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests indexing across large gaps in sequence numbers, which occur in long-lived or compacted stores. */
-class ConsolidationBarrierTest {
+class SequenceGapTest {
     private static final int ROWS = 400;
     private static final int OLD_ROWS = 300;
     private static final long GAP = 1L << 40;
@@ -37,6 +37,16 @@ class ConsolidationBarrierTest {
         }
 
         @Override
+        public int deletionCount(long sequence) {
+            return sequence < GAP / 2 ? 0 : 1;
+        }
+
+        @Override
+        public int deletedRow(int index) {
+            return 0;
+        }
+
+        @Override
         public long createdAt(int row) {
             return row < OLD_ROWS ? row + 1 : GAP + row;
         }
@@ -51,9 +61,8 @@ class ConsolidationBarrierTest {
                         new RowsWithSequenceGap(arena),
                         new DiskBudget(1L << 30, path -> Long.MAX_VALUE));
                 GraphInserter inserter = graph.newInserter()) {
-            GraphMaintenance maintenance = graph.newMaintenance(inserter);
             int indexed = 0;
-            while (indexed < ROWS && (inserter.insertNext() || maintenance.tryAdvanceBarrier())) {
+            while (indexed < ROWS && (inserter.consolidate() || inserter.insertNext())) {
                 indexed = graph.indexedAcquire();
             }
             assertThat(indexed).isEqualTo(ROWS);
