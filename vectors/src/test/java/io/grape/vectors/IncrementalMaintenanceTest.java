@@ -87,6 +87,9 @@ class IncrementalMaintenanceTest {
         delete(POINTS / 2);
         store.indexer().buildWork(steps);
         store.points().checkpoint(1);
+        assertThat(store.indexer().isDirty())
+                .as("reopening checks reachability")
+                .isTrue();
         reopen();
         store.drain();
 

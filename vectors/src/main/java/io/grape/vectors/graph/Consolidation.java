@@ -78,17 +78,12 @@ final class Consolidation {
         if (!isRunning()) {
             return graph.isVerified() && graph.unreachableAcquire().count() == 0 && countDeletions();
         }
-        graph.dirtyMarker().beginUpdate();
-        try {
-            int count = claim(batch);
-            if (count < 0) {
-                return tryFinishPhase();
-            }
-            process(inserter, batch, count);
-            return true;
-        } finally {
-            graph.dirtyMarker().endUpdate();
+        int count = claim(batch);
+        if (count < 0) {
+            return tryFinishPhase(inserter);
         }
+        process(inserter, batch, count);
+        return true;
     }
 
     /** Starts a pass if one is due. Returns whether more steps are needed. */
@@ -114,6 +109,8 @@ final class Consolidation {
         if (countedNodes < minNodes || countedNodes > nodeCount / 2) {
             return false;
         }
+        // Until the pass ends, some nodes may have edges only from removed ones. A restart has to look for them.
+        graph.dirtyMarker().beginUpdate();
         sequence = countedSequence;
         nextRow = 0;
         nextEntries.clear();
@@ -173,11 +170,12 @@ final class Consolidation {
         }
     }
 
-    private synchronized boolean tryFinishPhase() {
+    private synchronized boolean tryFinishPhase(GraphInserter inserter) {
         if (!isRunning() || runningSteps > 0 || nextRow < claimedAtStart || hasUnclaimed()) {
             return false;
         }
         if (phase == Phase.REPAIR) {
+            connectEntries(inserter);
             // A new sample follows the data when whole regions are replaced.
             graph.entries().replaceAll(nextEntries);
             graph.entries().regroup(nodes, rows);
@@ -186,8 +184,19 @@ final class Consolidation {
             countedNodes = 0;
             phase = Phase.REMOVE;
         } else {
+            graph.dirtyMarker().endUpdate();
             phase = Phase.COUNT;
         }
         return true;
+    }
+
+    /** Gives an incoming edge to the nodes that searches reach only because they are entry points. */
+    private void connectEntries(GraphInserter inserter) {
+        for (int i = 0; i < graph.entries().count(); i++) {
+            int entry = graph.entries().node(i);
+            if (nodes.inDegree(entry) == 0 && rows.isLiveAt(entry, sequence)) {
+                inserter.addIncomingEdge(entry, sequence);
+            }
+        }
     }
 }

@@ -261,7 +261,7 @@ public final class GraphInserter implements AutoCloseable {
 
     /** Adds an edge from a neighbor that has room for it. Searches for other nodes only if this one has no such edge. */
     @HotPath
-    private void addIncomingEdge(int node, long sequence) {
+    void addIncomingEdge(int node, long sequence) {
         MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
         long links = nodes.linksOffset(node);
         int inDegree = nodes.inDegree(node);
