@@ -1,9 +1,9 @@
 package io.grape.client.session;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.LoadShedder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.platform.LoadShedder;
 import io.grape.shards.ShardTable;
 import io.grape.transport.driver.WakeableIdleStrategy;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.grape.gateway.core;
 
-import io.grape.platform.LoadShedder;
+import io.grape.codecs.LoadShedder;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

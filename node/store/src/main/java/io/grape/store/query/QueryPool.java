@@ -1,12 +1,12 @@
 package io.grape.store.query;
 
+import io.grape.codecs.LoadShedder;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.platform.HotPath;
-import io.grape.platform.LoadShedder;
 import io.grape.store.request.ResponseSender;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.grape.platform;
+package io.grape.codecs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
-package io.grape.platform;
+package io.grape.codecs;
 
+import io.grape.platform.HotPath;
 import java.util.concurrent.TimeUnit;
 
 /**
