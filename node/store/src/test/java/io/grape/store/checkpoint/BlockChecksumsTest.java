@@ -32,7 +32,7 @@ class BlockChecksumsTest {
             StoreImage first = new StoreImage(directory, store.captureManifest(1));
             StoreSection previous = new StoreSection(
                     1, 0, first.manifest(), checksums.compute(first, null, MismatchHandler.THROW, _ -> {}));
-            store.put(row);
+            store.put(row.putDense(column, new float[] {3, 4}));
             StoreImage second = new StoreImage(directory, store.captureManifest(2));
 
             file.write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}), 64);
