@@ -88,12 +88,25 @@ final class ExactScorer implements RowCollector {
         while (first < end) {
             int count = Math.min(Math.min(distances.length, end - first), vectors.contiguousRows(first));
             meter.charge((long) count * strideBytes);
-            vectors.readAhead(first, count, 1);
-            distance.toAll(vectors.address(first), count, distances);
-            collectBlock(first, count);
-            scanned += count;
+            // Points are often overwritten or deleted in the order in which they were written.
+            if (hasVisibleRow(first, count)) {
+                vectors.readAhead(first, count, 1);
+                distance.toAll(vectors.address(first), count, distances);
+                collectBlock(first, count);
+                scanned += count;
+            }
             first += count;
         }
+    }
+
+    @HotPath
+    private boolean hasVisibleRow(int first, int count) {
+        for (int row = first; row < first + count; row++) {
+            if (isVisible(row)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @HotPath

@@ -89,6 +89,34 @@ class GraphLifecycleTest {
         }
     }
 
+    /** Otherwise an indexer that falls one turnover behind inserts nothing but deleted rows from then on. */
+    @Test
+    void indexerSkipsOverwrittenRowsEvenIfMostOfBacklogIsLive() {
+        Random random = new Random(17);
+        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(graphConfig())) {
+            for (int i = 0; i < 2_200; i++) {
+                put(store, i % 1_200, i, clustered(random));
+            }
+            GraphSearchTest.drain(indexer);
+            assertThat(indexer.counters().insertions()).isEqualTo(1_200);
+            assertThat(recall(store, new Random(12))).isGreaterThan(0.9);
+        }
+    }
+
+    @Test
+    void scanSkipsRunsOfOverwrittenRows() {
+        Random random = new Random(18);
+        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                Searcher searcher = store.newSearcher()) {
+            for (int version = 1; version <= 3; version++) {
+                overwriteAll(store, version, random);
+            }
+            assertThat(searcher.search(buffer(clustered(random)), 0, K)).isEqualTo(K);
+            assertThat(searcher.scannedRows()).isLessThan(1_256);
+        }
+    }
+
     private static void overwriteAll(PointStore store, int version, Random random) {
         for (int id = 0; id < 1_000; id++) {
             put(store, id, version, clustered(random));

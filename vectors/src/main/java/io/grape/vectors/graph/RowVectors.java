@@ -10,9 +10,6 @@ public interface RowVectors {
     /** Sequence number that denotes the latest state in {@link #isLiveAt}. */
     long LATEST = Long.MAX_VALUE;
 
-    /** Maximum sample size of {@link #areMostlyDeleted}. */
-    int MAX_SAMPLED_ROWS = 16_384;
-
     /** Returns the number of rows. Rows are append-only. */
     long rowCount();
 
@@ -65,21 +62,6 @@ public interface RowVectors {
 
     /** Returns the row of deletion {@code index}. Deletions are ordered by sequence number. */
     int deletedRow(int index);
-
-    /** Estimates by sampling whether most rows from {@code first} onwards are deleted as of {@code sequence}. */
-    default boolean areMostlyDeleted(int first, long sequence) {
-        long end = rowCount();
-        long step = 1 + (end - first) / MAX_SAMPLED_ROWS;
-        long sampled = 0;
-        long deleted = 0;
-        for (long row = first; row < end; row += step) {
-            if (hasVector((int) row)) {
-                sampled++;
-                deleted += isLiveAt((int) row, sequence) ? 0 : 1;
-            }
-        }
-        return 2 * deleted > sampled;
-    }
 
     /** Returns the sequence number at which the row was appended. Increases with the row number. */
     long createdAt(int row);

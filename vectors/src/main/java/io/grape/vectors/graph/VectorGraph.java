@@ -30,11 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class VectorGraph implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(VectorGraph.class);
-    /** Minimum number of rows between checks for a mostly deleted backlog. The interval grows with the graph. */
-    private static final long MIN_CATCH_UP_INTERVAL = 64;
+    /** Number of rows at the start of a backlog that {@link #catchUp} examines. */
+    private static final int CATCH_UP_ROWS = 1_024;
 
-    private static final int CATCH_UP_INTERVAL_DIVISOR = 16;
-    private static final long LARGE_BACKLOG_ROWS = 16_384;
+    private static final int CATCH_UP_INTERVAL_ROWS = 64;
 
     private final Path directory;
     private final GraphConfig config;
@@ -133,7 +132,6 @@ public final class VectorGraph implements AutoCloseable {
         }
         growth.restore(manifest.growth().sum(), manifest.growth().samples());
         initTransform(manifest.centroid());
-        minInsertSequence = catchUpSequence(upTo);
         manifestToVerify = manifest;
         verified = false;
         boolean dirty = dirtyMarker.restore();
@@ -265,11 +263,10 @@ public final class VectorGraph implements AutoCloseable {
                 return -1;
             }
             initTransform(QuantizationTransform.mean(rows, config, config.trainingRows()));
-            minInsertSequence = catchUpSequence(0);
         }
-        if (node >= nextCatchUpRow && rows.rowCount() - node >= LARGE_BACKLOG_ROWS) {
-            nextCatchUpRow = node + Math.max(MIN_CATCH_UP_INTERVAL, node / CATCH_UP_INTERVAL_DIVISOR);
-            minInsertSequence = Math.max(minInsertSequence, catchUpSequence(node));
+        if (node >= nextCatchUpRow && rows.rowCount() - node >= CATCH_UP_ROWS) {
+            nextCatchUpRow = (long) node + CATCH_UP_INTERVAL_ROWS;
+            catchUp(node);
         }
         nodes.allocate(node, rows.nextFileBytes());
         dirtyMarker.beginUpdate();
@@ -296,13 +293,23 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /**
-     * Returns the current sequence number if most rows from {@code first} onwards are already deleted, otherwise 0.
-     * Inserting as of that number skips the deleted rows, which saves work when points are overwritten faster than
-     * they are indexed.
+     * Inserts as of the current sequence number from now on, if most of the next rows are already deleted. That skips
+     * them, and so bounds the backlog when points are overwritten faster than they are indexed.
      */
-    private long catchUpSequence(int first) {
+    private void catchUp(int first) {
         long sequence = rows.sequence();
-        return rows.areMostlyDeleted(first, sequence) ? sequence : 0;
+        int live = 0;
+        int deleted = 0;
+        for (int row = first; row < first + CATCH_UP_ROWS; row++) {
+            if (rows.isLiveAt(row, sequence)) {
+                live++;
+            } else if (rows.hasVector(row)) {
+                deleted++;
+            }
+        }
+        if (deleted > live) {
+            minInsertSequence = Math.max(minInsertSequence, sequence);
+        }
     }
 
     /** Returns the sequence number as of which a row is inserted. Rows deleted by then get no edges. */
