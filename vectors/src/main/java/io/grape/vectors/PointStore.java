@@ -89,6 +89,7 @@ public final class PointStore implements AutoCloseable {
 
     private volatile List<Column> columns;
     private volatile boolean closed;
+    private volatile boolean isCompactionTarget;
     private long sequence;
     private long checkpointPosition;
 
@@ -475,6 +476,11 @@ public final class PointStore implements AutoCloseable {
                 || (graph != null && graph.graph().unreachableAcquire().count() > 0);
     }
 
+    /** Returns whether a {@link StoreCompaction} into this store is in progress. Thread-safe. */
+    public boolean isCompactionTarget() {
+        return isCompactionTarget;
+    }
+
     /** Returns whether any column has had a graph attached. */
     public boolean hasGraphs() {
         return !graphs.isEmpty();
@@ -673,8 +679,13 @@ public final class PointStore implements AutoCloseable {
         return graphTransfers;
     }
 
-    /** Forgets the transfers that no indexer will end, because they keep the source store on the heap. */
-    synchronized void dropUnusedGraphTransfers() {
+    void beginCompactionInto() {
+        isCompactionTarget = true;
+    }
+
+    /** Also forgets the transfers that no indexer will end, because they keep the source store on the heap. */
+    synchronized void endCompactionInto() {
+        isCompactionTarget = false;
         graphTransfers.keySet().removeIf(column -> graph(column.id()) == null);
     }
 

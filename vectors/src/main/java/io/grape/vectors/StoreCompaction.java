@@ -76,6 +76,7 @@ public final class StoreCompaction {
         this.nextRevision = files.revisions().count();
         this.nextDeletion = files.deletions().count();
         this.mapping = new RowMapping(files.rows().count());
+        target.beginCompactionInto();
         for (Column column : source.columns()) {
             StoreGraph graph = source.graph(column.id());
             if (graph != null && !rebuildsGraphs) {
@@ -191,7 +192,7 @@ public final class StoreCompaction {
      * @throws VectorsException with CORRUPT_FILE if the point counts or state hashes differ
      */
     public void finish() {
-        target.dropUnusedGraphTransfers();
+        target.endCompactionInto();
         target.setSequence(source.sequence());
         target.publish();
         if (target.size() != source.size() || (target.stateHash() != source.stateHash() && !isSourceDamaged())) {

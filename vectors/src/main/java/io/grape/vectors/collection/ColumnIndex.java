@@ -73,6 +73,19 @@ final class ColumnIndex {
         corruptionHandler.accept(corruption);
     }
 
+    @HotPath
+    boolean isBuilding() {
+        return state == IndexState.BUILDING;
+    }
+
+    /**
+     * Returns how many rows an indexing thread inserts before it turns to the next graph. The target of a compaction gets
+     * more, or it would never catch up with a source that always has a backlog.
+     */
+    int rowsPerTurn() {
+        return store.isCompactionTarget() ? 2 : 1;
+    }
+
     /** Returns the number of rows waiting to be indexed, or 0 unless the state is {@link IndexState#BUILDING}. */
     @HotPath
     long backlogRows() {
@@ -235,7 +248,7 @@ final class ColumnIndex {
     }
 
     /**
-     * Indexes one row and returns the work count. While the {@link IndexingThrottle} pauses indexing, only quantizes
+     * Takes one turn and returns the work count. While the {@link IndexingThrottle} pauses indexing, only quantizes
      * new rows. Builder thread only.
      */
     int indexWithThrottling(NanoClock clock) {
@@ -252,7 +265,7 @@ final class ColumnIndex {
             graphIndexer.quantizeUnindexedRows();
             return 0;
         }
-        int workCount = buildWork(1);
+        int workCount = buildWork(rowsPerTurn());
         throttle.recordWork(nowNs, clock.nanoTime());
         return workCount;
     }

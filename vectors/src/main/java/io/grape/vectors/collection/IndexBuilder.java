@@ -8,7 +8,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Agent that inserts new rows into the graphs of all registered collections, one row per collection per duty cycle.
+ * Agent that inserts new rows into the graphs of all registered collections, which take turns in each duty cycle.
  * Write bursts are throttled by {@link IndexingThrottle}.
  *
  * <p>{@link #add}, {@link #pause} and {@link #resume} may be called from any thread. Other methods run on the builder
@@ -127,7 +127,9 @@ public final class IndexBuilder implements Agent {
         if (expectsSearches) {
             index.expectSearches();
         }
-        return hasSpareCores ? index.buildWork(1) : index.indexWithThrottling(SystemNanoClock.INSTANCE);
+        return hasSpareCores
+                ? index.buildWork(index.rowsPerTurn())
+                : index.indexWithThrottling(SystemNanoClock.INSTANCE);
     }
 
     private void removeIfUnusable(ColumnIndex index, VectorsException e) {

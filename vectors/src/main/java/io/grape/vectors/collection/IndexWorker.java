@@ -19,8 +19,6 @@ public final class IndexWorker implements Agent {
     /** Smaller backlogs are left to the builder. */
     private static final int MIN_BACKLOG_ROWS = 256;
 
-    private static final int ROWS_PER_CYCLE = 1;
-
     /** Bounds the buffers that an idle worker keeps on a node with many graphs. */
     private static final int MAX_IDLE_INDEXERS = 16;
 
@@ -72,7 +70,7 @@ public final class IndexWorker implements Agent {
                 indexer = index.newWorker();
                 indexers.put(index, indexer);
             }
-            return indexer.buildWork(ROWS_PER_CYCLE);
+            return indexer.buildWork(index.rowsPerTurn());
         } catch (VectorsException e) {
             if (e.reason() == Reason.CORRUPT_FILE) {
                 index.onCorruption(e);

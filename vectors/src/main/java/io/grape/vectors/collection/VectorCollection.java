@@ -198,6 +198,12 @@ public final class VectorCollection implements AutoCloseable {
         return sum(ColumnIndex::progress);
     }
 
+    /** Returns the number of graphs to which a new point adds a row. */
+    @HotPath
+    public long growingGraphs() {
+        return sum(index -> index.isBuilding() ? 1 : 0);
+    }
+
     /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
     @HotPath
     public long backlogBytes() {

@@ -115,14 +115,13 @@ public final class IndexingBackpressure implements IndexingPolicy {
                 if (collection.indexingProgress() < requiredProgress) {
                     return true;
                 }
-                requiredProgress = collection.indexingProgress() + (long) INDEXED_ROWS_PER_WRITTEN_ROW * points;
+                charge(collection, points);
                 return false;
             }
             if (!workload.hasRecentSearches()) {
                 return false;
             }
             boolean isBatch = points >= MIN_BATCH_POINTS;
-            long progress = collection.indexingProgress();
             if (!workload.isBulkLoading()) {
                 workload.onBatchAdmitted(isBatch ? points : 0);
                 if (!workload.isBulkLoading()) {
@@ -131,7 +130,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
                 // This batch starts a bulk load. Admit it and make the next batch wait.
             } else if (collection.backlogBytes() > 2 * duringSearchBytes) {
                 // Large backlog: wait until indexing has made up for the previous write.
-                if (progress < requiredProgress && !isLowRate(points)) {
+                if (collection.indexingProgress() < requiredProgress && !isLowRate(points)) {
                     return true;
                 }
             } else if (isBatch && (isBatchPending(collection) || isRateLimited())) {
@@ -139,13 +138,20 @@ public final class IndexingBackpressure implements IndexingPolicy {
                 return true;
             }
             lastAdmittedNs = workload.lastSampleNs();
-            requiredProgress = progress + (long) INDEXED_ROWS_PER_WRITTEN_ROW * points;
+            charge(collection, points);
             if (isBatch) {
                 lastBatchPoints = points;
                 requiredSequence = collection.points().sequence() + points;
                 lastBatchNs = workload.lastSampleNs();
             }
             return false;
+        }
+
+        /** Sets the indexing that must follow an admitted write. A small one does not cancel that of a large one. */
+        @HotPath
+        private void charge(VectorCollection collection, int points) {
+            long rows = INDEXED_ROWS_PER_WRITTEN_ROW * collection.growingGraphs() * points;
+            requiredProgress = Math.max(requiredProgress, collection.indexingProgress() + rows);
         }
 
         /**

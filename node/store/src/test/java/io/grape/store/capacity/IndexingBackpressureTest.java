@@ -23,9 +23,11 @@ import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Row;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +154,51 @@ class IndexingBackpressureTest {
             indexRows(points, rows);
             assertThat(gate.shouldThrottle(points, 10)).isFalse();
             assertThat(gate.shouldThrottle(points, 10)).isFalse();
+        }
+    }
+
+    @Test
+    void singleWriteDoesNotCancelTheWaitAfterABatch(@TempDir Path directory) {
+        try (VectorCollection points = open(directory, 16)) {
+            fill(points, 16, 0, 3_000);
+            points.buildWork(4);
+            IndexingBackpressure.Gate gate = new IndexingBackpressure(workload, 32 * MIB, 16 * 1024).newGate();
+            advance(1, 0);
+            searches++;
+            advance(20, 1_000_000);
+            assertThat(gate.shouldThrottle(points, 100)).isFalse();
+            advance(5, 250_000);
+            assertThat(gate.shouldThrottle(points, 1)).isFalse();
+
+            indexRows(points, 196);
+            assertThat(gate.shouldThrottle(points, 100)).isTrue();
+            indexRows(points, 4);
+            assertThat(gate.shouldThrottle(points, 100)).isFalse();
+        }
+    }
+
+    @Test
+    void fullBacklogShrinksWithSeveralVectorsPerPoint(@TempDir Path directory) {
+        List<Column> columns = IntStream.range(0, 3)
+                .mapToObj(id -> Column.dense(id, 2, Metric.EUCLIDEAN))
+                .toList();
+        try (VectorCollection points = VectorCollection.open(
+                PointStoreConfig.of(directory, columns, 1L << 30), new IndexConfig(true, 1, 1, GraphConfig::of))) {
+            for (int id = 0; id < 300; id++) {
+                Row row = new Row().reset(0, id, 1);
+                for (Column column : columns) {
+                    row.putDense(column, new float[] {id, column.id()});
+                }
+                points.points().put(row);
+            }
+            points.points().publish();
+            IndexingBackpressure.Gate gate = IndexingBackpressure.NONE.newGate();
+            int admitted = 0;
+            for (int row = 0; row < 100; row++) {
+                points.buildWork(1);
+                admitted += gate.shouldThrottle(points, 10) ? 0 : 10;
+            }
+            assertThat(admitted).isEqualTo(50);
         }
     }
 
