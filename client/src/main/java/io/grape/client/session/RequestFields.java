@@ -2,7 +2,11 @@ package io.grape.client.session;
 
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NamedUpsertEncoder;
+import io.grape.codecs.sbe.UpdateEncoder;
+import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import java.util.Objects;
@@ -31,9 +35,30 @@ public final class RequestFields {
         }
     }
 
+    /** Marks a write as a bulk load does, so that the leader admits it whatever its indexing backlog. */
+    @HotPath
+    static void exemptFromIndexingBackpressure(MutableDirectBuffer request) {
+        int body = MessageHeaderEncoder.ENCODED_LENGTH;
+        byte yes = (byte) BooleanType.TRUE.value();
+        switch (templateId(request)) {
+            case UpsertEncoder.TEMPLATE_ID -> request.putByte(body + UpsertEncoder.isBulkEncodingOffset(), yes);
+            case NamedUpsertEncoder.TEMPLATE_ID ->
+                request.putByte(body + NamedUpsertEncoder.isBulkEncodingOffset(), yes);
+            case UpdateEncoder.TEMPLATE_ID -> request.putInt(body + UpdateEncoder.vectorPointsEncodingOffset(), 0);
+            default -> {
+                // No other request waits for indexing.
+            }
+        }
+    }
+
     @HotPath
     private static int offsetOf(DirectBuffer request, RequestField field) {
-        int templateId = request.getChar(MessageHeaderEncoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN);
-        return Objects.requireNonNull(Operation.of(templateId), "operation").offsetOf(field);
+        return Objects.requireNonNull(Operation.of(templateId(request)), "operation")
+                .offsetOf(field);
+    }
+
+    @HotPath
+    private static int templateId(DirectBuffer request) {
+        return request.getChar(MessageHeaderEncoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN);
     }
 }

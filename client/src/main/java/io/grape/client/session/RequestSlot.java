@@ -59,6 +59,7 @@ public final class RequestSlot {
     /** Whether this is a write that is still queued for its first attempt. */
     boolean isUnsentWrite;
 
+    long startNs;
     long deadlineNs;
     long sentNs;
     /** The earliest send time while READY, or the resend time while SENT. */

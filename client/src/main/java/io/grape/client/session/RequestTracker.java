@@ -60,6 +60,7 @@ final class RequestTracker implements SessionPool.Listener {
     void start(RequestSlot slot, long startNs) {
         correlationIds.assign(slot);
         slot.state = RequestSlot.State.READY;
+        slot.startNs = startNs;
         slot.nextSendNs = startNs;
         slot.isUncertain = false;
         pool.markInFlight(slot);
@@ -332,6 +333,11 @@ final class RequestTracker implements SessionPool.Listener {
         }
         if (!slot.isWrite && rejection.isShed() && !tryRetryShedRead(slot, rejection)) {
             action = RetryPolicy.Action.FAIL;
+        }
+        boolean isPastHalfTime = nowNs - slot.startNs > slot.deadlineNs - nowNs;
+        if (slot.isWrite && rejection.code() == ErrorCode.BACK_PRESSURE && isPastHalfTime) {
+            // The leader admits throttled writes in no particular order, so this one could lose until it times out.
+            RequestFields.exemptFromIndexingBackpressure(slot.buffer);
         }
         applyRetryAction(action, slot, slot.session, rejection);
     }

@@ -4,9 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ReplyFrames;
 import io.grape.client.Request;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NamedUpsertDecoder;
+import io.grape.codecs.sbe.NamedUpsertEncoder;
 import io.grape.codecs.sbe.SessionStatus;
+import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.codecs.sbe.UpdateEncoder;
+import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.codecs.sbe.UpsertEncoder;
 import java.util.Map;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Tests request handling under one fault at a time, in virtual time. */
@@ -103,6 +113,43 @@ class RequestTrackerTest {
         assertThat(cluster.received).isEmpty();
         client.run(3 * MS);
         assertThat(lostWrite.isSuccess()).isTrue();
+    }
+
+    @Test
+    void throttledWriteStopsWaitingForIndexingAfterHalfOfItsTimeLimit() {
+        RequestSlot slot = sendDroppedWrite();
+        new UpsertEncoder()
+                .wrapAndApplyHeader(slot.buffer, 0, new MessageHeaderEncoder())
+                .isBulk(BooleanType.FALSE);
+        UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(slot.buffer, 0, new MessageHeaderDecoder());
+
+        reject(slot, ErrorCode.BACK_PRESSURE, (int) (LONG_TIMEOUT_NS / 2 / MS));
+        assertThat(upsert.isBulk()).isEqualTo(BooleanType.FALSE);
+        cluster.faultRates = SimulatedCluster.FaultRates.NONE;
+        client.run(LONG_TIMEOUT_NS / 2 - 5 * MS);
+        cluster.faultRates = new SimulatedCluster.FaultRates(1000, 0, 0, 0, 0);
+        client.run(10 * MS);
+        reject(slot, ErrorCode.BACK_PRESSURE, 10);
+        assertThat(upsert.isBulk()).isEqualTo(BooleanType.TRUE);
+    }
+
+    @Test
+    void everyWriteOfVectorsCanBeExemptedFromIndexingBackpressure() {
+        var buffer = new ExpandableArrayBuffer();
+        var header = new MessageHeaderDecoder();
+        new NamedUpsertEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        RequestFields.exemptFromIndexingBackpressure(buffer);
+        assertThat(new NamedUpsertDecoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .isBulk())
+                .isEqualTo(BooleanType.TRUE);
+
+        new UpdateEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .vectorPoints(7);
+        RequestFields.exemptFromIndexingBackpressure(buffer);
+        assertThat(new UpdateDecoder().wrapAndApplyHeader(buffer, 0, header).vectorPoints())
+                .isZero();
     }
 
     @Test

@@ -23,6 +23,8 @@ public final class Admission {
     private final LongSupplier nanoClock;
     private final Runnable onShed;
     private final Semaphore freeKib;
+    private final Semaphore freeWriteKib;
+    private final int totalWriteKib;
     private final int totalKib;
     private final int minKib;
     private final long timeoutNs;
@@ -34,6 +36,8 @@ public final class Admission {
                 (limits.memoryBytes() >> 10) / limits.maxRequests(), 1, Integer.MAX_VALUE / limits.maxRequests());
         totalKib = minKib * limits.maxRequests();
         freeKib = new Semaphore(totalKib, true);
+        totalWriteKib = Math.max(minKib, totalKib / 2);
+        freeWriteKib = new Semaphore(totalWriteKib, true);
         timeoutNs = limits.clientTimeout().toNanos();
     }
 
@@ -69,6 +73,35 @@ public final class Admission {
         return permit;
     }
 
+    /**
+     * Like {@link #admit} for a write of points. These may wait for indexing for many seconds, so they get at most half of
+     * the limits, and the others queue where they do not hold up reads. A single larger write may exceed that share.
+     */
+    public Permit admitWrite(long heapBytes) {
+        checkFits(heapBytes);
+        int writeKib = Math.clamp(heapBytes >> 10, minKib, totalWriteKib);
+        acquire(freeWriteKib, writeKib);
+        try {
+            Permit permit = admit(heapBytes);
+            permit.heldWriteKib = writeKib;
+            return permit;
+        } catch (ApiException ex) {
+            freeWriteKib.release(writeKib);
+            throw ex;
+        }
+    }
+
+    private void acquire(Semaphore free, int kib) {
+        try {
+            if (!free.tryAcquire(kib, timeoutNs, TimeUnit.NANOSECONDS)) {
+                throw overloaded();
+            }
+        } catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw ApiException.unavailable("the request was cancelled");
+        }
+    }
+
     private static ApiException overloaded() {
         return new ApiException(
                 429, "Rate limiting exceeded: too many or too large requests are in progress; retry later");
@@ -87,6 +120,7 @@ public final class Admission {
     public final class Permit implements AutoCloseable {
         private long usedBytes;
         private int heldKib;
+        private int heldWriteKib;
 
         private Permit(long usedBytes) {
             this.usedBytes = usedBytes;
@@ -115,22 +149,21 @@ public final class Admission {
                 return;
             }
             // Requests that waited while holding memory could deadlock.
-            close();
-            try {
-                if (!freeKib.tryAcquire(neededKib, timeoutNs, TimeUnit.NANOSECONDS)) {
-                    throw overloaded();
-                }
-                heldKib = neededKib;
-            } catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-                throw ApiException.unavailable("the request was cancelled");
-            }
+            releaseMemory();
+            acquire(freeKib, neededKib);
+            heldKib = neededKib;
+        }
+
+        private void releaseMemory() {
+            freeKib.release(heldKib);
+            heldKib = 0;
         }
 
         @Override
         public void close() {
-            freeKib.release(heldKib);
-            heldKib = 0;
+            releaseMemory();
+            freeWriteKib.release(heldWriteKib);
+            heldWriteKib = 0;
         }
     }
 }

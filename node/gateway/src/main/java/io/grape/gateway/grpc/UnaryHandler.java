@@ -149,7 +149,9 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private void admit(long heapBytes) {
         requestHeapBytes = heapBytes;
         // Health checks are small, and must be answered under load.
-        if (rpc.role() != null) {
+        if (rpc.role() == Role.WRITE) {
+            permit = backend.admission().admitWrite(heapBytes);
+        } else if (rpc.role() != null) {
             boolean readsPoints = rpc.role() == Role.READ
                     && rpc.method().getService().getName().equals("Points");
             permit = readsPoints

@@ -97,7 +97,7 @@ final class Dispatcher extends Handler.Abstract {
         private List<String> pattern = List.of();
         private Fields query = Fields.EMPTY;
         private JsonNode body = MissingNode.getInstance();
-        private boolean isRead;
+        private @Nullable Role role;
         private Admission.@Nullable Permit permit;
         private @Nullable Operations operations;
 
@@ -161,7 +161,7 @@ final class Dispatcher extends Handler.Abstract {
                     if (route.role() != null) {
                         backend.authorize(key, route.role(), route.allowsScopedKeys(), method + " " + path);
                     }
-                    isRead = route.role() == Role.READ;
+                    role = route.role();
                     pattern = candidate.pattern();
                     query = parseQuery();
                     return route.handler().apply(this);
@@ -199,9 +199,11 @@ final class Dispatcher extends Handler.Abstract {
             JsonBody.checkLength(request.getLength(), maxBodyBytes);
             try (JsonBody text = new JsonBody(bufferBytes)) {
                 receive(text);
-                permit = isRead
-                        ? backend.admission().admitRead(text.treeBytes())
-                        : backend.admission().admit(text.treeBytes());
+                permit = switch (role) {
+                    case READ -> backend.admission().admitRead(text.treeBytes());
+                    case WRITE -> backend.admission().admitWrite(text.treeBytes());
+                    case null, default -> backend.admission().admit(text.treeBytes());
+                };
                 body = text.parse();
                 // The estimate of the tree already covers decoding an ordinary request.
                 permit.charge(Math.max(0, DecodedSize.of(body) - text.treeBytes() / 4));

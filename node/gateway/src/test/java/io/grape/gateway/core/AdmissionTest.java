@@ -43,6 +43,19 @@ class AdmissionTest {
     }
 
     @Test
+    void slowWritesLeaveHalfOfThePermitsToReads() {
+        try (Admission.Permit _ = admission.admitWrite(0);
+                Admission.Permit _ = admission.admitWrite(0)) {
+            assertStatus(429, () -> admission.admitWrite(0));
+            admission.admitRead(2 << 20).close();
+        }
+        try (Admission.Permit _ = admission.admitRead(4 << 20)) {
+            assertStatus(429, () -> admission.admitWrite(0));
+        }
+        admission.admitWrite(4 << 20).close();
+    }
+
+    @Test
     void resultsBeyondTheirEstimateTakeOnlyFreeMemory() {
         try (Admission.Permit reader = admission.admit(0);
                 Admission.Permit _ = admission.admit(0)) {
