@@ -101,7 +101,9 @@ final class BeamSearch {
         meter = workMeter;
         // The distance growth model does not apply to inner products.
         minExpansions = scorer.isInnerProduct() ? ef : DistanceGrowth.minExpansions(ef, rank);
-        terminationFactor = graph.growth().terminationFactor(ef, rank);
+        // A reopened graph counts its nodes while it is verified.
+        long nodeCount = graph.isVerified() ? graph.nodeCount() : graph.indexedAcquire();
+        terminationFactor = graph.growth().terminationFactor(ef, rank, nodeCount);
     }
 
     /** Makes subsequent searches ignore the nodes that are deleted as of a sequence number, or none if it is 0. */

@@ -11,6 +11,9 @@ import io.grape.platform.HotPath;
  *
  * <p>The average includes the larger exponents of the graph's early, sparse stages, and the cutoff is calibrated to that.
  * Rows that only replace others may therefore raise the estimate, but not lower it.
+ *
+ * <p>Those stages also leave longer edges. Once they are replaced, neighbor lists overlap more and each expansion finds
+ * fewer new nodes, so the cutoff widens with the share of the nodes that were removed or replaced.
  */
 final class DistanceGrowth {
     /** Minimum number of samples for a usable estimate. */
@@ -23,7 +26,9 @@ final class DistanceGrowth {
     private static final float EF_FRACTION = 0.85f;
 
     private double sum;
-    private long samples;
+    /** Exceeds the node count by about the number of removed nodes. Replacements add to it until it is twice that count. */
+    private volatile long samples;
+
     private double replacementSum;
     private long replacementSamples;
     private volatile float exponent;
@@ -48,13 +53,15 @@ final class DistanceGrowth {
     /** Records the sample of an insertion that brought the graph to {@code nodeCount} nodes. */
     @HotPath
     void add(double sample, long nodeCount) {
-        if (sample >= 0 && samples < nodeCount) {
+        long oldSamples = samples;
+        if (sample >= 0 && oldSamples < nodeCount) {
             sum += sample;
-            samples++;
+            samples = oldSamples + 1;
         } else if (sample >= 0) {
             replacementSum += sample;
             if (++replacementSamples >= Math.max(MIN_SAMPLES, nodeCount / 2)) {
-                sum = Math.max(sum, replacementSum / replacementSamples * samples);
+                samples = Math.max(oldSamples, Math.min(2 * nodeCount, oldSamples + replacementSamples));
+                sum = Math.max(sum / Math.max(1, oldSamples), replacementSum / replacementSamples) * samples;
                 replacementSum = 0;
                 replacementSamples = 0;
             }
@@ -98,13 +105,16 @@ final class DistanceGrowth {
 
     /**
      * Returns the cutoff as a multiple of the anchor's squared distance, chosen so that an average search expands
-     * {@value #EF_FRACTION} of its beam. Returns infinity until there are enough samples.
+     * {@value #EF_FRACTION} of its beam, or all of it after a full turnover. Returns infinity until
+     * there are enough samples.
      */
     @HotPath
-    float terminationFactor(int ef, int anchorRank) {
+    float terminationFactor(int ef, int anchorRank, long nodeCount) {
         float currentExponent = exponent;
+        float turnover = Math.clamp((float) samples / Math.max(1, nodeCount) - 1, 0, 1);
+        float fraction = EF_FRACTION + (1 - EF_FRACTION) * turnover;
         return currentExponent > 0
-                ? (float) Math.pow(Math.max(1, EF_FRACTION * ef / anchorRank), currentExponent)
+                ? (float) Math.pow(Math.max(1, fraction * ef / anchorRank), currentExponent)
                 : Float.POSITIVE_INFINITY;
     }
 }
