@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.ExpandableArrayBuffer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -148,6 +149,29 @@ class CollectionClientScenario extends ClientFixture {
         node.reply(
                 request,
                 GroupFrames.query(request, group, 70, new StageResult.Points(List.of(hit), Metric.DOT, null, plan)));
+    }
+
+    @Test
+    void laterStageOfAQueryIsRetriedBeyondTheBudget() {
+        AtomicInteger parts = new AtomicInteger();
+        cluster.script = (node, request) -> {
+            int part = parts.incrementAndGet();
+            // Serves the first stage in both groups, and then sheds one part more than the budget allows.
+            if (part > 2 && part <= 13) {
+                node.reject(request, ErrorCode.BACK_PRESSURE, 100, -1);
+            } else {
+                servePoint(node, request);
+            }
+        };
+        try (GrapeClient client = connect()) {
+            QueryRequest rescored = QueryRequest.nearest(1f, 2f).prefetch(QueryRequest.nearest(3f, 4f));
+            assertThat(client.on(WORDS)
+                            .withTimeout(Duration.ofMinutes(1))
+                            .query(rescored)
+                            .hits())
+                    .hasSize(2);
+            assertThat(parts).hasValue(15);
+        }
     }
 
     @Test

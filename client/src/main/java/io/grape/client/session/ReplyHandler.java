@@ -56,4 +56,9 @@ public interface ReplyHandler {
 
     /** Called instead of any other outcome when a {@linkplain #isCancelled cancelled} request is discarded. */
     default void onCancelled() {}
+
+    /** Returns whether the request is a later stage of a query, whose earlier work would be lost if it were shed. */
+    default boolean isContinuation() {
+        return false;
+    }
 }

@@ -344,7 +344,8 @@ final class RequestTracker implements SessionPool.Listener {
 
     private boolean tryRetryShedRead(RequestSlot slot, Rejection rejection) {
         boolean hasTime = slot.deadlineNs - nowNs > RetryPolicy.backoffNs(rejection, slot.backoffs, false);
-        return hasTime && retryBudget.tryRetry(nowNs);
+        // A continuation draws on the budget too, so that new reads are rejected in its place.
+        return hasTime && (retryBudget.tryRetry(nowNs) || slot.requireHandler().isContinuation());
     }
 
     RetryBudget retryBudget() {

@@ -143,7 +143,9 @@ public final class QueryCall implements StageTransport {
 
     private <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {
         checkDeadline();
-        request.withNameHash(nameHash).readAt(options.consistency(), options.node());
+        request.continuation(!lastPositions.isEmpty())
+                .withNameHash(nameHash)
+                .readAt(options.consistency(), options.node());
         return router.withTimeout(deadlineNs - System.nanoTime()).call(request, decoder);
     }
 

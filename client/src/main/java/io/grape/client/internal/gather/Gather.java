@@ -80,6 +80,11 @@ public abstract class Gather {
         }
 
         @Override
+        public boolean isContinuation() {
+            return target.isContinuation();
+        }
+
+        @Override
         public boolean isCancelled() {
             return target.isCancelled();
         }

@@ -95,6 +95,7 @@ public final class ClientRequest {
     private final SearchEncoder search = new SearchEncoder();
 
     private boolean isBulk;
+    private boolean isContinuation;
     private @Nullable CollectionInfo collection;
     private Consistency consistency = Consistency.LINEARIZABLE;
     private int target;
@@ -104,6 +105,16 @@ public final class ClientRequest {
     ClientRequest bulk(boolean value) {
         isBulk = value;
         return this;
+    }
+
+    /** Sets whether the encoded read is a later stage of a query, which overload delays but does not reject. */
+    public ClientRequest continuation(boolean value) {
+        isContinuation = value;
+        return this;
+    }
+
+    boolean isContinuation() {
+        return isContinuation;
     }
 
     /** Encodes the points of a batch at the given positions, or all of them if that is null. */
@@ -491,6 +502,7 @@ public final class ClientRequest {
     private ClientRequest finishEncoding(int length) {
         view.tryWrap(buffer, 0, length);
         collection = null;
+        isContinuation = false;
         groupId = NO_GROUP;
         return withNameHash(RequestView.ANY_NAME).withConsistency(Consistency.LINEARIZABLE);
     }

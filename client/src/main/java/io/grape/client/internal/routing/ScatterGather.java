@@ -89,8 +89,10 @@ final class ScatterGather implements ReplyHandler {
             slots = new RequestSlot[count];
             lengths = new int[count];
         }
-        boolean isNewRead =
-                first == 0 && lastRejection == null && whole.operation().isSheddable();
+        boolean isNewRead = first == 0
+                && lastRejection == null
+                && !whole.isContinuation()
+                && whole.operation().isSheddable();
         boolean hasSlots = isNewRead ? router.admitRead(slots, count) : router.acquireSlots(slots, count);
         if (!hasSlots) {
             return false;
@@ -202,6 +204,11 @@ final class ScatterGather implements ReplyHandler {
     @Override
     public boolean handlesRerouting() {
         return !isWrite;
+    }
+
+    @Override
+    public boolean isContinuation() {
+        return request != null && request.isContinuation();
     }
 
     @Override
