@@ -188,12 +188,8 @@ class ManyKeysSystemTest {
         assertThat(send(key(4), "GET", "/c0/points/1", "").body()).contains(text);
 
         boolean isLogged = false;
-        try (var files = Files.find(
-                directory.resolve("data0"),
-                3,
-                (path, attributes) ->
-                        attributes.isRegularFile() && path.toString().contains("journal"))) {
-            for (Path file : files.toList()) {
+        try (var files = Files.walk(directory.resolve("data0").resolve("journal"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String contents = Files.readString(file, ISO_8859_1);
                 isLogged |= contents.contains("payload payload");
                 assertThat(contents.contains(key(2)))
