@@ -67,6 +67,8 @@ final class CrashTestCluster implements AutoCloseable {
         ClusterSpec spec = new ClusterSpec(NODES, directory, GrapeCli.class.getName(), "force", NODE_JVM_OPTIONS);
         LocalCluster processes = LocalCluster.create(spec, false);
         try {
+            // In dedicated mode each node sees 16 processors. So many indexing threads would starve a restarting node.
+            processes.configure("index: { builders: 2 }\n");
             processes.startAll();
             GrapeClient client = ClusterMonitor.connect(processes, timeout, requestTimeout);
             return new CrashTestCluster(
