@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.StatusDecoder;
+import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.SendOutcome;
 import java.nio.charset.StandardCharsets;
@@ -152,8 +153,13 @@ public final class SimulatedCluster implements ClientNetwork {
                 throw new AssertionError("sequence " + sequence + " was acknowledged before it completed");
             }
         }
-        // All bytes after acknowledgedThrough must be identical in every attempt with the same sequence.
-        String content = new String(request.bytes(), 48, request.bytes().length - 48, StandardCharsets.ISO_8859_1);
+        // All bytes after acknowledgedThrough must be identical in every attempt with the same sequence, except
+        // for isBulk, which only the leader's admission reads.
+        byte[] bytes = request.bytes().clone();
+        if (request.templateId() == UpsertDecoder.TEMPLATE_ID) {
+            bytes[MessageHeaderDecoder.ENCODED_LENGTH + UpsertDecoder.isBulkEncodingOffset()] = 0;
+        }
+        String content = new String(bytes, 48, bytes.length - 48, StandardCharsets.ISO_8859_1);
         String previous = contents.putIfAbsent(request.sequence(), content);
         if (previous != null && !previous.equals(content)) {
             throw new AssertionError("sequence " + request.sequence() + " was reused with different contents");
