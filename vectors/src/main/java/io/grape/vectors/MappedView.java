@@ -46,6 +46,7 @@ final class MappedView implements StoreView {
     private long sequence = -1;
     private int rowCount;
     private int deletionCount;
+    private long rowsRead;
 
     MappedView(PointStore store) {
         this.store = store;
@@ -58,6 +59,7 @@ final class MappedView implements StoreView {
     @HotPath
     public MappedView begin() {
         isActive = false;
+        rowsRead = 0;
         store.enter(pin);
         try {
             return moveToLatest(table.publishedAcquire());
@@ -205,12 +207,14 @@ final class MappedView implements StoreView {
     @Override
     @HotPath
     public Row read(int row, Row target) {
+        rowsRead++;
         return table.read(checked(row), sequence, columns, target);
     }
 
     @Override
     @HotPath
     public Row read(int row, int columnId, Row target) {
+        rowsRead++;
         if (columnId == Row.PAYLOAD) {
             return table.readPayload(checked(row), sequence, target);
         }
@@ -220,6 +224,18 @@ final class MappedView implements StoreView {
             table.readVector(row, column, target);
         }
         return target;
+    }
+
+    @Override
+    @HotPath
+    public long rowsRead() {
+        return rowsRead;
+    }
+
+    @Override
+    @HotPath
+    public void addRowsRead(long rows) {
+        rowsRead += rows;
     }
 
     @Override

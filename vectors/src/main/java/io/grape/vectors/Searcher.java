@@ -149,7 +149,9 @@ public final class Searcher implements Hits, AutoCloseable {
             scannedRows = graph.scannedRows();
             visitedRows = graph.visitedRows();
         } finally {
-            scannedRows += scorer.end();
+            long scoredInBlocks = scorer.end();
+            scannedRows += scoredInBlocks;
+            view.addRowsRead(scoredInBlocks + (graph == null ? 0 : graph.visitedRows()));
         }
     }
 

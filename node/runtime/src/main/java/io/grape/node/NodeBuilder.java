@@ -192,8 +192,11 @@ final class NodeBuilder {
         HostedGroups groups = node.groups();
         transport.setClusterFilter(clusterFilter(groups));
         telemetry.setGroups(replicas::views, groups::isMember);
-        telemetry.register(
-                new QueryMetrics(config.queryWorkers(), node.queries().counters(), telemetry.gatewayShedReads()::sum));
+        telemetry.register(new QueryMetrics(
+                config.queryWorkers(),
+                node.queries().counters(),
+                node.queries().tracer(),
+                telemetry.gatewayShedReads()::sum));
         register(stores).startBackgroundTasks(storage::verifyInBackground);
         List<JournalSyncAgent> syncAgents =
                 journals.all().stream().map(this::newSyncAgent).toList();

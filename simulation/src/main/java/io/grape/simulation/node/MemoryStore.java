@@ -175,6 +175,7 @@ final class MemoryStore implements CollectionStore {
 
     private final class View implements StoreView {
         private int sequence;
+        private long rowsRead;
 
         View moveTo(int target) {
             sequence = target;
@@ -188,6 +189,7 @@ final class MemoryStore implements CollectionStore {
 
         @Override
         public StoreView begin() {
+            rowsRead = 0;
             return moveTo(published);
         }
 
@@ -257,15 +259,27 @@ final class MemoryStore implements CollectionStore {
 
         @Override
         public Row read(int row, Row target) {
+            rowsRead++;
             return copy(stored(row), target);
         }
 
         @Override
         public Row read(int row, int columnId, Row target) {
+            rowsRead++;
             target.reset(idHigh(row), idLow(row), version(row));
             return columnId == Row.PAYLOAD || hasVector(row, columnId)
                     ? target.copyValue(stored(row), columnId)
                     : target;
+        }
+
+        @Override
+        public long rowsRead() {
+            return rowsRead;
+        }
+
+        @Override
+        public void addRowsRead(long rows) {
+            rowsRead += rows;
         }
 
         @Override

@@ -113,6 +113,16 @@ public interface StoreView extends AutoCloseable {
         return search(column, new UnsafeBuffer(bytes), 0, k, parameters);
     }
 
+    /**
+     * Returns the number of rows read since {@link #begin}: one for each vector scored, exactly or by its quantized
+     * code, and one for each call of {@code read}. A row that is read twice counts twice. This measures the cost of a
+     * request independently of the machine.
+     */
+    long rowsRead();
+
+    /** Adds to {@link #rowsRead} the rows that the caller scored without {@code read} or {@code search}. */
+    void addRowsRead(long rows);
+
     /** Ends the snapshot and frees the view's buffers. */
     @Override
     void close();

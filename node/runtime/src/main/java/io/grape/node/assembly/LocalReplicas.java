@@ -16,6 +16,7 @@ import io.grape.server.metrics.GroupView;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardRouter;
 import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -25,6 +26,7 @@ import io.grape.store.request.Replies;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.StoreFactory;
+import io.grape.store.trace.RequestTracer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +39,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicas on a node. After {@link #recover}, only the thread of a group's pipeline opens and removes its replica. Any
@@ -73,6 +76,7 @@ public final class LocalReplicas {
     final SessionRegistry registry;
     final NanoClock clock;
     final ReplicaStorage storage;
+    final RequestTracer tracer;
     private final ShardRouter router;
     private final NodeIncarnation incarnation;
     private final LongSupplier seeds;
@@ -104,6 +108,11 @@ public final class LocalReplicas {
         this.incarnation = incarnation;
         this.seeds = seeds;
         this.clock = clock;
+        this.tracer = new RequestTracer(
+                clock,
+                registry.requestMetrics()::ageNs,
+                this::collectionName,
+                LoggerFactory.getLogger(RequestTracer.class)::info);
         this.router = new ShardRouter(settings.initialTable());
         this.cluster = new ClusterState(router, settings.migrationGuards());
         this.tables = journals.stream()
@@ -179,8 +188,18 @@ public final class LocalReplicas {
         StateMachine state = digests.groupId() == HostedGroups.METADATA
                 ? new MetadataStateMachine(cluster, replies, StateLimits.INITIAL)
                 : new DataStateMachine(stores, replies, StateLimits.INITIAL, newOwnedShards(digests));
+        if (state instanceof DataStateMachine data) {
+            data.setTracer(tracer);
+        }
         state.setSupportedFeatureVersion(settings.identity().featureVersion());
         return state;
+    }
+
+    private String collectionName(int id) {
+        Replica metadata = byId.get(HostedGroups.METADATA);
+        CollectionDescriptor collection =
+                metadata == null ? null : metadata.hosted().state().catalog().byId(id);
+        return collection == null ? "#" + id : collection.name();
     }
 
     private OwnedShards newOwnedShards(GroupDigests digests) {

@@ -131,7 +131,8 @@ public final class NodeAssembly {
                 settings.timing().heartbeatIntervalNs());
         this.groups = replicas.groups();
         this.nodes = new ClusterNodes(settings.nodeId(), settings.members(), replicas.cluster());
-        this.queries = new QueryPool(settings.queryWorkers(), newReplies(), replicas.registry::isOpen, clock);
+        this.queries =
+                new QueryPool(settings.queryWorkers(), newReplies(), replicas.registry::isOpen, clock, replicas.tracer);
     }
 
     /** Returns the pipelines by number. */

@@ -10,9 +10,6 @@ import jdk.jfr.FlightRecorder;
  * the calling thread for about 60 ms. Thread-safe.
  */
 public final class Events {
-    /** Minimum duration of a request that is reported as slow. */
-    public static final long SLOW_REQUEST_NS = TimeUnit.MILLISECONDS.toNanos(100);
-
     /** Minimum duration of a journal sync that is reported as slow. */
     static final long SLOW_SYNC_NS = TimeUnit.MILLISECONDS.toNanos(20);
 

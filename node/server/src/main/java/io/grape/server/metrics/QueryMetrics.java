@@ -1,6 +1,7 @@
 package io.grape.server.metrics;
 
 import io.grape.store.query.QueryCounters;
+import io.grape.store.trace.RequestTracer;
 import java.util.function.LongSupplier;
 
 /**
@@ -8,9 +9,10 @@ import java.util.function.LongSupplier;
  *
  * @param workers number of threads that read points
  * @param counters the counters of their pool
+ * @param tracer the totals of the traced requests
  * @param shedByGateway number of reads that the node's gateway has shed
  */
-public record QueryMetrics(int workers, QueryCounters counters, LongSupplier shedByGateway) {
+public record QueryMetrics(int workers, QueryCounters counters, RequestTracer tracer, LongSupplier shedByGateway) {
     /** Registers the query metrics. */
     public void register(MetricRegistrar registrar) {
         registrar.longGauge("grape_query_workers", "Threads that read points.", () -> workers);
@@ -32,5 +34,13 @@ public record QueryMetrics(int workers, QueryCounters counters, LongSupplier she
                 "grape_queries_restarted_total",
                 "Reads that exceeded a work budget and were queued again.",
                 counters::restarted);
+        registrar.counter(
+                "grape_rows_read_total",
+                "Vectors scored and stored values read by reads and updates.",
+                tracer::rowsRead);
+        registrar.counter(
+                "grape_slow_requests_total",
+                "Reads and writes by filter that took at least 100 ms in a group, logged or not.",
+                tracer::slowRequests);
     }
 }

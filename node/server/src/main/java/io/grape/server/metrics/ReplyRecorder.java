@@ -3,6 +3,7 @@ package io.grape.server.metrics;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.server.events.Events;
+import io.grape.store.trace.RequestTracer;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -79,7 +80,7 @@ public final class ReplyRecorder {
         }
         long elapsedNs = RequestStartTimes.elapsedNs(entry, clock.nanoTime());
         latency.record(elapsedNs);
-        if (elapsedNs >= Events.SLOW_REQUEST_NS) {
+        if (elapsedNs >= RequestTracer.SLOW_REQUEST_NS) {
             onSlowRequest(RequestStartTimes.kind(entry), outcome, elapsedNs);
         }
     }

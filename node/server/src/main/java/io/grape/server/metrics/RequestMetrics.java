@@ -54,6 +54,13 @@ public final class RequestMetrics {
         }
     }
 
+    /** Returns the time from a request's arrival until {@code nowNs}, or 0 if it is unknown. Thread-safe. */
+    @HotPath
+    public long ageNs(long sessionId, long correlationId, long nowNs) {
+        long entry = startTimes.find(sessionId, correlationId);
+        return entry == RequestStartTimes.UNKNOWN ? 0 : Math.max(0, RequestStartTimes.elapsedNs(entry, nowNs));
+    }
+
     /** Creates a recorder for one responding thread. */
     public ReplyRecorder newRecorder() {
         ReplyRecorder recorder = new ReplyRecorder(startTimes, clock);

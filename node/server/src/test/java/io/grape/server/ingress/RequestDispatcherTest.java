@@ -43,6 +43,7 @@ import io.grape.store.query.QueryWorker;
 import io.grape.store.state.StateLimits;
 import io.grape.store.testing.EmptyStore;
 import io.grape.store.testing.TestMachines;
+import io.grape.store.trace.RequestTracer;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
@@ -194,7 +195,7 @@ class RequestDispatcherTest {
                 state.cluster(),
                 NodeLimits.defaults(),
                 4096);
-        QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0);
+        QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0, RequestTracer.untimed());
 
         assertThatNoException().isThrownBy(() -> TestMachines.data((_, _) -> new EmptyStore(), replies, 1, 1));
         assertThatNoException()

@@ -10,6 +10,7 @@ import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.query.QueryCounters;
+import io.grape.store.trace.RequestTracer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ public class MetricsPageTest {
                         () -> 0,
                         new RoutingMetrics())
                 .register(registrar);
-        new QueryMetrics(1, new QueryCounters(), () -> 0).register(registrar);
+        new QueryMetrics(1, new QueryCounters(), RequestTracer.untimed(), () -> 0).register(registrar);
         new GroupMetrics(List::of).register(registrar);
         ProgressTimer.register(
                 List.of(new ProgressTimer(List::of, new ReadySlots(0), () -> 0, (_, _, _, _) -> {})), registrar);

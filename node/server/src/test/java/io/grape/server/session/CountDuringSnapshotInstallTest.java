@@ -37,6 +37,7 @@ import io.grape.store.request.Requests;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.testing.EmptyStore;
+import io.grape.store.trace.RequestTracer;
 import io.grape.transport.SendOutcome;
 import io.grape.vectors.query.StoreView;
 import java.lang.reflect.Proxy;
@@ -102,7 +103,7 @@ class CountDuringSnapshotInstallTest {
                         new HostedGroup(HostedGroups.METADATA, metadata, () -> 0, new GroupStatus()),
                         new HostedGroup(1, data, this::appliedIndex, new GroupStatus())),
                 router);
-        QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0);
+        QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0, RequestTracer.untimed());
         NodeIdentity identity = new NodeIdentity(0, "force", "", "", FeatureVersion.LATEST);
         QueryWorker agent = new QueryWorker(
                 pool,

@@ -15,6 +15,7 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.state.WriteHandlers;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.StoreFactory;
+import io.grape.store.trace.RequestTracer;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -24,6 +25,7 @@ import org.agrona.DirectBuffer;
 public final class DataStateMachine extends StateMachine {
     private final OwnedShards shards;
     private final VersionHistory versions;
+    private RequestTracer tracer = RequestTracer.untimed();
     private final WriteHandlers<DataStateMachine> handlers = new WriteHandlers<>(
             this,
             Operation.Routing::isSharded,
@@ -52,6 +54,15 @@ public final class DataStateMachine extends StateMachine {
         this.shards = shards;
         this.versions = new VersionHistory(shards);
         shards.bind(new GroupRows(stores(), deduplicator()));
+    }
+
+    /** Sets the tracer to which updates report their cost. Call before the apply thread starts. */
+    public void setTracer(RequestTracer nodeTracer) {
+        tracer = nodeTracer;
+    }
+
+    RequestTracer tracer() {
+        return tracer;
     }
 
     /** Returns the group's shard ownership. */

@@ -13,6 +13,7 @@ import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.request.Rejections;
 import io.grape.store.state.WriteHandler;
 import io.grape.store.state.WriteLimits;
+import io.grape.store.trace.RequestTrace;
 import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
 import java.util.BitSet;
@@ -83,6 +84,9 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
             outcome.finishRejected(ErrorCode.STALE_CATALOG);
             return;
         }
+        var trace = new RequestTrace(state.tracer());
+        trace.begin(request, request.groupId());
+        trace.resume();
         UnsafeBuffer body = new UnsafeBuffer();
         decoder.wrapOperations(body);
         CompiledBatch batch;
@@ -97,7 +101,8 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
             return;
         }
         var allowance = new StorageAllowance(decoder.storageLimit(), decoder.isDiskLimit() == BooleanType.TRUE);
-        state.continueWith(new UpdateTask(batch, shards, allowance, collection, index, state, outcome));
+        trace.pause();
+        state.continueWith(new UpdateTask(batch, shards, allowance, collection, index, state, outcome, trace));
     }
 
     private BitSet readShards(RequestView request) {

@@ -7,10 +7,13 @@ import io.grape.model.filter.Filter;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.index.PayloadSearcher;
+import io.grape.store.index.RowSelection;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.UpdateCounts;
 import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
+import io.grape.store.trace.PlanText;
+import io.grape.store.trace.RequestTrace;
 import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
 import io.grape.store.update.RewriteBudget;
@@ -20,6 +23,8 @@ import io.grape.vectors.query.WorkMeter;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
@@ -50,6 +55,8 @@ final class UpdateTask implements EntryTask {
     private final long index;
     private final DataStateMachine state;
     private final WriteDeduplicator outcome;
+    private final RequestTrace trace;
+    private final Set<String> usedIndexes = new TreeSet<>();
     private final Row scratch = new Row();
     private final RoaringBitmap candidateRows = new RoaringBitmap();
     private final RoaringBitmap changedRows = new RoaringBitmap();
@@ -75,7 +82,8 @@ final class UpdateTask implements EntryTask {
             Collection collection,
             long index,
             DataStateMachine state,
-            WriteDeduplicator outcome) {
+            WriteDeduplicator outcome,
+            RequestTrace trace) {
         this.batch = batch;
         this.shards = shards;
         this.allowance = allowance;
@@ -83,6 +91,7 @@ final class UpdateTask implements EntryTask {
         this.index = index;
         this.state = state;
         this.outcome = outcome;
+        this.trace = trace;
         budget = new RewriteBudget(state.featureVersion());
         filters = batch.filters().iterator();
         listedIds = batch.listedIds().iterator();
@@ -90,6 +99,21 @@ final class UpdateTask implements EntryTask {
 
     @Override
     public boolean runSlice() {
+        trace.resume();
+        StoreView view = collection.store().writerView();
+        long rowsBefore = view.rowsRead();
+        boolean isDone = advance();
+        trace.addRowsRead(view.rowsRead() - rowsBefore);
+        trace.pause();
+        // The cost of a write by id follows from its size, and a bulk load would fill the log.
+        if (isDone && !batch.filters().isEmpty()) {
+            trace.setPlan(() -> PlanText.ofWrite(batch.filters(), usedIndexes, candidateRows.getLongCardinality()));
+            trace.finish(error == null ? ErrorCode.OK : error.code());
+        }
+        return isDone;
+    }
+
+    private boolean advance() {
         if (filters.hasNext()) {
             addCandidates(filters.next());
             return false;
@@ -110,7 +134,9 @@ final class UpdateTask implements EntryTask {
         CollectionStore store = collection.store();
         try (PayloadSearcher searcher =
                 store.payloadIndex().searcher(store.writerView(), collection.schema(), WorkMeter.UNLIMITED)) {
-            candidateRows.or(searcher.select(filter).candidates());
+            RowSelection selection = searcher.select(filter);
+            candidateRows.or(selection.candidates());
+            usedIndexes.addAll(selection.indexes());
         }
         rows = candidateRows.getIntIterator();
     }
@@ -206,6 +232,7 @@ final class UpdateTask implements EntryTask {
                 ? error
                 : allowance.check(requiredBytes, state.stores().updatedBytes().get());
         if (rejection != null) {
+            error = rejection;
             outcome.finishRejected(rejection);
             phase = Phase.DONE;
             return;

@@ -14,7 +14,6 @@ import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
 import io.grape.store.storage.CompactionRequests;
 import io.grape.store.storage.MappedStore;
-import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Submits a forced compaction to the local replica, and reports its state each time the request is repeated. */
@@ -26,7 +25,7 @@ final class CompactHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         if (request.operation() == Operation.REBUILD_COLLECTION) {
             RebuildCollectionDecoder message = request.decode(new RebuildCollectionDecoder());
             return poll(request, group, message.requestId(), message.afterIndex(), true);

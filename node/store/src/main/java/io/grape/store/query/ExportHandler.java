@@ -17,7 +17,6 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
 import java.nio.ByteOrder;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -46,7 +45,7 @@ final class ExportHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         Checks.range("pageBytes", request.decode(export).pageBytes(), 1, MAX_PAGE_BYTES);
         // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
         ownership.begin(group);
@@ -63,12 +62,13 @@ final class ExportHandler implements ReadHandler {
             }
             return code;
         } finally {
+            meter.trace().addRowsRead(view.rowsRead());
             view.end();
             reservation.release();
         }
     }
 
-    private void reply(int groupId, long index, StoreView view, WorkMeter meter) {
+    private void reply(int groupId, long index, StoreView view, ReadMeter meter) {
         long ownedBytes = (long) export.pageBytes()
                 * ownership.coverage().count()
                 / context.groups().router().table().shardCount();
@@ -100,7 +100,7 @@ final class ExportHandler implements ReadHandler {
     }
 
     /** Adds rows until they reach {@code maxBytes}, and returns the end of the message. */
-    private int putRows(ExportedRowsEncoder page, StoreView view, int maxBytes, WorkMeter meter) {
+    private int putRows(ExportedRowsEncoder page, StoreView view, int maxBytes, ReadMeter meter) {
         PointId until = new PointId(export.until().high(), export.until().low());
         int start = page.limit() + ExportedRowsEncoder.rowsHeaderLength();
         int end = start;

@@ -20,7 +20,6 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -59,7 +58,7 @@ final class GetHandler implements ReadHandler {
 
     @Override
     @HotPath
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         try {
             return read(request, group, meter);
         } finally {
@@ -69,7 +68,7 @@ final class GetHandler implements ReadHandler {
     }
 
     @HotPath
-    private ErrorCode read(RequestView request, HostedGroup group, WorkMeter meter) {
+    private ErrorCode read(RequestView request, HostedGroup group, ReadMeter meter) {
         request.decode(get);
         long sessionId = get.sessionId();
         long correlationId = get.correlationId();
@@ -104,6 +103,7 @@ final class GetHandler implements ReadHandler {
             try {
                 code = readPoints(request, group, collection, view, entries, meter);
             } finally {
+                meter.trace().addRowsRead(view.rowsRead());
                 view.end();
             }
         }
@@ -147,7 +147,7 @@ final class GetHandler implements ReadHandler {
             Collection collection,
             StoreView view,
             GetReplyEncoder.PointsEncoder entries,
-            WorkMeter meter) {
+            ReadMeter meter) {
         boolean isNamed = request.operation() == Operation.NAMED_GET;
         boolean withVector = get.withVectors() == BooleanType.TRUE;
         boolean withPayload = isNamed ? request.decode(namedGet).withPayload() == BooleanType.TRUE : withVector;

@@ -12,7 +12,6 @@ import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.request.ResponseSender;
-import io.grape.vectors.query.WorkMeter;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -27,7 +26,7 @@ final class ListCollectionsHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         long index = group.appliedIndex().getAsLong();
         boolean isMetadata = group.groupId() == HostedGroups.METADATA;
         Catalog<Collection> stored = group.state().stores().collections();

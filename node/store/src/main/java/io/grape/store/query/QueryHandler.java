@@ -18,10 +18,11 @@ import io.grape.store.request.ResponseSender;
 import io.grape.store.stage.StageContext;
 import io.grape.store.stage.StageExecutor;
 import io.grape.store.storage.CollectionStore;
+import io.grape.store.trace.PlanText;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -44,7 +45,7 @@ final class QueryHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         try {
             return read(request, group, meter);
         } finally {
@@ -52,7 +53,7 @@ final class QueryHandler implements ReadHandler {
         }
     }
 
-    private ErrorCode read(RequestView request, HostedGroup group, WorkMeter meter) {
+    private ErrorCode read(RequestView request, HostedGroup group, ReadMeter meter) {
         byte[] body = new byte[request.decode(query).bodyLength()];
         query.getBody(body, 0, body.length);
         List<Stage> stages = StageCodec.decode(body);
@@ -76,6 +77,7 @@ final class QueryHandler implements ReadHandler {
             }
             results = run(stages, collection, view, meter);
         } finally {
+            meter.trace().addRowsRead(view.rowsRead());
             view.end();
         }
         ownership.recordSearches(
@@ -88,7 +90,7 @@ final class QueryHandler implements ReadHandler {
         return true;
     }
 
-    private List<StageResult> run(List<Stage> stages, Collection collection, StoreView view, WorkMeter meter) {
+    private List<StageResult> run(List<Stage> stages, Collection collection, StoreView view, ReadMeter meter) {
         boolean ownsAllShards = ownership.coverage().count()
                 == context.groups().router().table().shardCount();
         var schema = collection.schema();
@@ -98,7 +100,10 @@ final class QueryHandler implements ReadHandler {
                     context.limits().maxK(),
                     context.maxReplyLength(),
                     reservation::growTo);
-            return stages.stream().map(executor::execute).toList();
+            List<StageResult> results = new ArrayList<>();
+            meter.trace().setPlan(() -> PlanText.ofRead(stages, results));
+            stages.forEach(stage -> results.add(executor.execute(stage)));
+            return results;
         } catch (VectorsException failure) {
             throw switch (failure.reason()) {
                 case INVALID_VECTOR ->

@@ -8,6 +8,8 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.request.ResponseSender;
+import io.grape.store.trace.RequestTrace;
+import io.grape.store.trace.RequestTracer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,7 @@ public final class QueryPool implements Agent {
     private final ResponseSender replies;
     private final LongPredicate isSessionOpen;
     private final NanoClock clock;
+    private final RequestTracer tracer;
     private final QueryCounters counters = new QueryCounters();
     private final LoadShedder shedder = new LoadShedder(MAX_STANDING_DELAY_NS);
     private final List<Queue<QueuedRead>> ready = new ArrayList<>();
@@ -102,12 +105,15 @@ public final class QueryPool implements Agent {
      * @param replies sends error responses; owned by the ingress thread
      * @param isSessionOpen thread-safe test of a session id
      * @param clock thread-safe monotonic clock
+     * @param tracer receives the cost of each read
      */
-    public QueryPool(int workers, ResponseSender replies, LongPredicate isSessionOpen, NanoClock clock) {
+    public QueryPool(
+            int workers, ResponseSender replies, LongPredicate isSessionOpen, NanoClock clock, RequestTracer tracer) {
         this.workers = workers;
         this.replies = replies;
         this.isSessionOpen = isSessionOpen;
         this.clock = clock;
+        this.tracer = tracer;
         for (int level = 0; level <= CONTROL; level++) {
             ready.add(new ManyToManyConcurrentArrayQueue<>(level == CONTROL ? MAX_CONTROL_READS : MAX_READS));
         }
@@ -172,9 +178,10 @@ public final class QueryPool implements Agent {
     }
 
     private QueuedRead copyRequest(int groupId, int level) {
-        QueuedRead read = spareReads.isEmpty() ? new QueuedRead() : spareReads.pop();
+        QueuedRead read = spareReads.isEmpty() ? new QueuedRead(new RequestTrace(tracer)) : spareReads.pop();
         spareBytes -= read.capacity();
         read.copy(request);
+        read.trace.begin(request, groupId);
         read.groupId = groupId;
         read.level = level;
         read.timeoutMs = request.timeoutMs() > 0 ? request.timeoutMs() : DEFAULT_TIMEOUT_MS;
@@ -328,6 +335,11 @@ public final class QueryPool implements Agent {
     /** Returns the pool's counters. Thread-safe. */
     public QueryCounters counters() {
         return counters;
+    }
+
+    /** Returns the tracer to which reads report. Thread-safe. */
+    public RequestTracer tracer() {
+        return tracer;
     }
 
     /** Takes the next read of a level, or returns null. Called by workers. */

@@ -5,6 +5,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.store.request.ResponseSender;
+import io.grape.store.trace.RequestTrace;
 import io.grape.vectors.query.WorkMeter;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -97,7 +98,7 @@ public final class QueryWorker implements Agent {
     }
 
     /** Runs one read at a time within the budget of a level. */
-    private final class Lane implements WorkMeter {
+    private final class Lane implements ReadMeter {
         private final int level;
         private final ReadExecutor executor;
         private @Nullable QueuedRead current;
@@ -119,6 +120,7 @@ public final class QueryWorker implements Agent {
             usedBytes = 0;
             sliceBytes = 0;
             isStopped = false;
+            read.trace.resume();
             try {
                 ErrorCode code = pool.start(read);
                 read.outcome = code == ErrorCode.OK ? executor.execute(read.request, read.groupId, this) : code;
@@ -128,7 +130,19 @@ public final class QueryWorker implements Agent {
                 }
             }
             current = null;
+            read.trace.pause();
+            if (read.outcome == null) {
+                read.trace.clearPlan();
+            } else {
+                read.trace.finish(read.outcome);
+            }
             pool.finish(read);
+        }
+
+        @Override
+        @HotPath
+        public RequestTrace trace() {
+            return Objects.requireNonNull(current).trace;
         }
 
         private ErrorCode reject(RequestView request, Throwable failure) {
@@ -162,20 +176,22 @@ public final class QueryWorker implements Agent {
             for (int lower = 0; lower < level && !setup.isControl(); lower++) {
                 // A read that was restarted is already known to be long.
                 if (lower < read.level - 1 || usedBytes >= YIELD_AFTER_BUDGETS * BUDGET_BYTES[lower]) {
-                    lanes[lower].runWaiting(bytes);
+                    lanes[lower].runWaiting(bytes, read.trace);
                 }
             }
         }
 
         @HotPath
-        private void runWaiting(long grantedBytes) {
+        private void runWaiting(long grantedBytes, RequestTrace interrupted) {
             creditBytes = Math.min(creditBytes + grantedBytes, BUDGET_BYTES[level]);
             while (creditBytes > 0) {
                 QueuedRead read = pool.poll(level);
                 if (read == null) {
                     return;
                 }
+                interrupted.pause();
                 run(read);
+                interrupted.resume();
                 creditBytes -= Math.min(usedBytes + sliceBytes, BUDGET_BYTES[level]) + READ_OVERHEAD_BYTES;
                 setup.onNestedRead().run();
             }

@@ -3,6 +3,7 @@ package io.grape.store.query;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.trace.RequestTrace;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -16,6 +17,7 @@ final class QueuedRead {
     private static final int CAPACITY_STEP_BYTES = 1024;
 
     final RequestView request = new RequestView();
+    final RequestTrace trace;
     private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
     int groupId;
     int timeoutMs;
@@ -33,6 +35,10 @@ final class QueuedRead {
     ErrorCode outcome;
 
     volatile boolean isCancelled;
+
+    QueuedRead(RequestTrace trace) {
+        this.trace = trace;
+    }
 
     @HotPath
     void copy(RequestView source) {

@@ -14,7 +14,6 @@ import io.grape.store.request.ResponseSender;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.WorkMeter;
 
 /** Passes each read to the handler of its operation, and converts storage failures to errors. Not thread-safe. */
 final class ReadDispatcher implements ReadExecutor {
@@ -30,7 +29,7 @@ final class ReadDispatcher implements ReadExecutor {
 
     @Override
     @HotPath
-    public ErrorCode execute(RequestView request, int groupId, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, int groupId, ReadMeter meter) {
         HostedGroup group = groups.get(groupId);
         if (group == null
                 || (group.appliedIndex().getAsLong() < group.minReadIndex()

@@ -2,11 +2,10 @@ package io.grape.store.query;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.vectors.query.WorkMeter;
 
 /** Executes one read at a time on behalf of a {@link QueryWorker}. */
 @FunctionalInterface
 interface ReadExecutor {
     /** Has the contract of {@link ReadHandler#execute}. */
-    ErrorCode execute(RequestView request, int groupId, WorkMeter meter);
+    ErrorCode execute(RequestView request, int groupId, ReadMeter meter);
 }

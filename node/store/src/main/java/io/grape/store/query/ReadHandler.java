@@ -3,7 +3,6 @@ package io.grape.store.query;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.group.HostedGroup;
-import io.grape.vectors.query.WorkMeter;
 
 /**
  * Implements one read operation. Handlers are registered in {@link ReadHandlers}.
@@ -19,7 +18,7 @@ interface ReadHandler {
      *     exception, and the read may then run again from the start, so send the reply last.
      * @return {@code OK} if the handler sent the reply; otherwise the error, which the caller sends
      */
-    ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter);
+    ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter);
 
     /** Returns whether the operation counts as search load, which throttles background work. */
     default boolean isSearch() {

@@ -10,7 +10,6 @@ import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTableCodec;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.ResponseSender;
-import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Returns the shard table and the group leaders known to this node. */
@@ -46,7 +45,7 @@ final class RouteQueryHandler implements ReadHandler, ShardTableCodec.Leaders {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         request.decode(route);
         routeReply
                 .wrapAndApplyHeader(reply, 0, replyHeader)

@@ -11,10 +11,10 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
 import io.grape.store.storage.CollectionStore;
+import io.grape.store.trace.RequestTrace;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -46,7 +46,7 @@ final class SearchBatchHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         Collection collection = group.data().catalog().byId(request.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
@@ -70,8 +70,9 @@ final class SearchBatchHandler implements ReadHandler {
         StoreView view = views.get(group.groupId(), collection).begin();
         int hits;
         try {
-            hits = search(view, collection, message, vectors, queries);
+            hits = search(view, collection, message, vectors, queries, meter.trace());
         } finally {
+            meter.trace().addRowsRead(view.rowsRead());
             view.end();
         }
         code = ownership.end();
@@ -124,7 +125,8 @@ final class SearchBatchHandler implements ReadHandler {
      * Runs the queries and stores the id, score and version of each hit in {@link #hitBuffer}. Returns the number of
      * hits.
      */
-    private int search(StoreView view, Collection collection, DirectBuffer message, int vectors, int queries) {
+    private int search(
+            StoreView view, Collection collection, DirectBuffer message, int vectors, int queries, RequestTrace trace) {
         if (hitCounts.length < queries) {
             hitCounts = new int[queries];
             scanned = new long[queries];
@@ -139,6 +141,7 @@ final class SearchBatchHandler implements ReadHandler {
                     vectors + i * collection.dimension() * Float.BYTES,
                     batch.k(),
                     options.parameters());
+            trace.setSearchPlan(results);
             int count = results.count();
             hitCounts[i] = count;
             scanned[i] = results.scannedRows();

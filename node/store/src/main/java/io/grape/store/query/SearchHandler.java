@@ -17,7 +17,6 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.StoreView;
-import io.grape.vectors.query.WorkMeter;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -45,7 +44,7 @@ final class SearchHandler implements ReadHandler {
 
     @Override
     @HotPath
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         request.decode(search);
         DirectBuffer message = request.buffer();
         // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
@@ -77,6 +76,7 @@ final class SearchHandler implements ReadHandler {
                     vectorOffset,
                     search.k(),
                     options.parameters().meter(meter));
+            meter.trace().setSearchPlan(results);
             ownership.recordSearches(1);
             if (request.operation() == Operation.SEARCH) {
                 send(group.groupId(), index, view, results);
@@ -89,6 +89,7 @@ final class SearchHandler implements ReadHandler {
             }
             return code;
         } finally {
+            meter.trace().addRowsRead(view.rowsRead());
             view.end();
         }
     }

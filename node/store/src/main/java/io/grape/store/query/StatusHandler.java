@@ -11,7 +11,6 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.request.ResponseSender;
 import io.grape.store.state.StateSample;
-import io.grape.vectors.query.WorkMeter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ final class StatusHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+    public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         if (!takeSample(group)) {
             return ErrorCode.BACK_PRESSURE;
         }

@@ -37,6 +37,7 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.StoreFactory;
 import io.grape.store.testing.EmptyStore;
+import io.grape.store.trace.RequestTracer;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -136,7 +137,11 @@ class UpdateHandlerTest {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         byte[] bits = shards.toByteArray();
         UpdateEncoder encoder = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        encoder.clientId(9).acknowledgedThrough(sequence).sequence(++sequence).collectionId(1);
+        encoder.clientId(9)
+                .acknowledgedThrough(sequence)
+                .sequence(++sequence)
+                .groupId(1)
+                .collectionId(1);
         encoder.putShards(bits, 0, bits.length).putOperations(body, 0, body.length);
         RequestView request = new RequestView();
         request.tryWrap(buffer, 0, encoder.limit());
@@ -331,6 +336,22 @@ class UpdateHandlerTest {
 
         assertThat(update(Update.delete(ids(others)))).startsWith("MALFORMED_MESSAGE");
         assertThat(store.size()).isPositive().isEqualTo(others.length);
+    }
+
+    @Test
+    void slowWriteByFilterIsLoggedWithoutValues() {
+        List<String> log = new ArrayList<>();
+        machine.setTracer(new RequestTracer(() -> 0, (_, _, _) -> 250_000_000, _ -> "c", log::add));
+        load(3_000);
+
+        update(Update.setPayload(where(field("n").eq("secret")), Map.of("k", "secret")));
+        update(Update.append(ALL, "n", "secret"));
+
+        assertThat(log).hasSize(2).noneMatch(line -> line.contains("secret"));
+        assertThat(log.getFirst())
+                .isEqualTo("Slow request: collection=c group=1 operation=UPDATE outcome=OK totalMs=250 queuedMs=250"
+                        + " rowsRead=3000 plan={Update filter=[n]: candidates=3000 indexes=[]} suppressed=0");
+        assertThat(log.getLast()).contains("outcome=" + reply.split(":")[0]);
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.SessionCancelEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.store.request.ResponseSender;
-import io.grape.vectors.query.WorkMeter;
+import io.grape.store.trace.RequestTracer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,9 +41,12 @@ class QueryPoolTest {
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private long nowNs;
+    private long sliceNs;
     private int timeoutMs = 50;
+    private final List<String> slowLog = new ArrayList<>();
+    private final RequestTracer tracer = new RequestTracer(() -> nowNs, (_, _, _) -> 0, id -> "c" + id, slowLog::add);
     private final QueryPool pool =
-            new QueryPool(1, new RecordingSender(), id -> !closedSessions.contains(id), () -> nowNs);
+            new QueryPool(1, new RecordingSender(), id -> !closedSessions.contains(id), () -> nowNs, tracer);
     private final QueryWorker worker = newWorker(false);
     /** Called before each slice of read 1. */
     private IntConsumer duringFirstRead = slice -> {};
@@ -70,6 +73,35 @@ class QueryPoolTest {
         assertThat(drain()).containsExactly("4 OK", "3 OK", "1 OK", "2 OK");
         assertThat(pool.counters().restarted()).isEqualTo(4);
         assertThat(slicesDone.get(2L)).isLessThan(LONG * 5 / 4);
+    }
+
+    @Test
+    void interruptedAndRestartedReadsAreLoggedOnceWithTheirOwnRowsAndRunningTime() {
+        timeoutMs = 60_000;
+        sliceNs = 1_000_000;
+        submit(1, 1, LONG);
+        submit(1, 2, MEDIUM);
+        drain();
+
+        int repeated = slicesDone.get(2L);
+        assertThat(repeated).isGreaterThan(MEDIUM);
+        assertThat(slowLog).hasSize(2);
+        assertThat(slowLog.getFirst()).contains("collection=c" + MEDIUM, " rowsRead=" + repeated + " ");
+        assertThat(slowLog.getLast())
+                .contains("totalMs=%d queuedMs=%d rowsRead=%d ".formatted(LONG + repeated, repeated, LONG));
+    }
+
+    @Test
+    void readsThatTimeOutWhileRunningOrQueuedAreLogged() {
+        timeoutMs = 200;
+        sliceNs = 100_000_000;
+        submit(1, 1, LONG);
+        submit(1, 2, SHORT);
+        drain();
+
+        assertThat(slowLog).hasSize(2);
+        assertThat(slowLog.getFirst()).contains("outcome=TIMED_OUT totalMs=200 queuedMs=0 rowsRead=2 ");
+        assertThat(slowLog.getLast()).contains("outcome=TIMED_OUT totalMs=200 queuedMs=200 rowsRead=0 ");
     }
 
     @Test
@@ -259,12 +291,14 @@ class QueryPoolTest {
                 pool, new QueryWorker.Setup("query", isControl, pool::doWork, errors::add), () -> this::execute);
     }
 
-    private ErrorCode execute(RequestView request, int groupId, WorkMeter meter) {
+    private ErrorCode execute(RequestView request, int groupId, ReadMeter meter) {
         for (int slice = 1; slice <= request.collectionId(); slice++) {
             if (request.correlationId() == 1) {
                 duringFirstRead.accept(slice);
             }
             slicesDone.merge(request.correlationId(), 1, Integer::sum);
+            nowNs += sliceNs;
+            meter.trace().addRowsRead(1);
             meter.charge(QueryWorker.SLICE_BYTES);
         }
         outcomes.add(request.correlationId() + " OK");

@@ -1,0 +1,10 @@
+package io.grape.store.query;
+
+import io.grape.store.trace.RequestTrace;
+import io.grape.vectors.query.WorkMeter;
+
+/** The work meter that a {@link QueryWorker} gives to a handler. */
+interface ReadMeter extends WorkMeter {
+    /** Returns the trace of the running read, to which the handler reports its plan and the rows that it read. */
+    RequestTrace trace();
+}
