@@ -4,49 +4,138 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The datetime syntax of payloads and filters: RFC 3339, also with a space for {@code T}, an offset of {@code +HH} or
- * {@code +HHMM}, no offset (UTC), neither offset nor seconds, or no time.
+ * The datetime syntax of payloads and filters: RFC 3339, and what Java, Python, JavaScript and PostgreSQL print by default. The
+ * forms are listed in {@code docs/reference/filters.md}. A datetime without an offset is in UTC.
+ *
+ * <p>Replicas must agree on the result, so it depends on neither the locale nor the time zone database, and a new form needs a
+ * feature version. Thread-safe.
  */
 public final class Datetimes {
-    private static final Pattern SYNTAX = Pattern.compile("(?i)(?<year>\\d{4})-(?<month>\\d\\d)-(?<day>\\d\\d)"
+    private static final Pattern LEGACY = Pattern.compile("(?i)(?<year>\\d{4})-(?<month>\\d\\d)-(?<day>\\d\\d)"
             + "(?:[T ](?<hour>[01]\\d|2[0-3]):(?<minute>[0-5]\\d)"
             + "(?::(?<second>[0-5]\\d)(?:\\.(?<fraction>\\d{1,9}+)\\d*+)?"
             + "(?:Z|(?<offset>[+-](?:18(?::?00)?|(?:0\\d|1[0-7])(?::?[0-5]\\d)?)))?)?)?");
+
+    private static final List<String> MONTHS =
+            List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
+
+    /** Omits abbreviations with several common meanings, such as CST, IST and BST. */
+    private static final Map<String, Integer> ZONE_HOURS = Map.ofEntries(
+            Map.entry("Z", 0),
+            Map.entry("UTC", 0),
+            Map.entry("GMT", 0),
+            Map.entry("WET", 0),
+            Map.entry("WEST", 1),
+            Map.entry("CET", 1),
+            Map.entry("CEST", 2),
+            Map.entry("EET", 2),
+            Map.entry("EEST", 3),
+            Map.entry("JST", 9),
+            Map.entry("EST", -5),
+            Map.entry("EDT", -4),
+            Map.entry("MST", -7),
+            Map.entry("MDT", -6),
+            Map.entry("PST", -8),
+            Map.entry("PDT", -7));
+
+    private static final String WEEKDAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)";
+    private static final String MONTH_DAY = WEEKDAY + " (?<month>[a-z]{3}) {1,2}(?<day>\\d\\d?) ";
+    private static final String YEAR = "(?<year>[+-]?\\d{4,6}+)";
+    private static final String TIME = "(?<hour>[01]\\d|2[0-3])(?::(?<minute>[0-5]\\d)"
+            + "(?::(?<second>[0-5]\\d|60)(?:[.,](?<fraction>\\d{1,9}+)\\d*+)?)?)?";
+    private static final String OFFSET = "[+-](?:18(?::?00)?|(?:0\\d|1[0-7])(?:(?::[0-5]\\d){1,2}|(?:[0-5]\\d){1,2})?)";
+    /** A name in brackets (RFC 9557) or parentheses adds nothing to the offset before it. */
+    private static final String ZONE = "(?: ?(?:(?:GMT|UTC)(?=[+-]))?(?<offset>" + OFFSET + "|(?!BC)[a-z]{1,4}+)"
+            + "(?:(?:\\[[^\\]]++]){1,2}| \\(.{1,80}\\))?)?";
+
+    private static final List<Pattern> NUMERIC_FORMS =
+            List.of(form(YEAR + "-(?<month>\\d\\d)-(?<day>\\d\\d)(?:[T ]" + TIME + ZONE + ")?(?-i: BC)?"));
+    private static final List<Pattern> WEEKDAY_FORMS = List.of(
+            // RFC 1123, and JavaScript's toUTCString
+            form(WEEKDAY + ", (?<day>\\d\\d?) (?<month>[a-z]{3}) " + YEAR + " " + TIME + ZONE),
+            // JavaScript's toString and toDateString
+            form(MONTH_DAY + YEAR + "(?: " + TIME + ZONE + ")?"),
+            // java.util.Date, and Python's ctime
+            form(MONTH_DAY + TIME + ZONE + " " + YEAR),
+            // PostgreSQL's traditional style
+            form(MONTH_DAY + TIME + " " + YEAR + ZONE));
+
+    private static final int MIN_LENGTH = "2024-05-17".length();
+    /** Keeps the microseconds within a long. */
+    private static final int MAX_STORED_YEAR = 290_000;
+
     private static final Instant MIN = Instant.parse("0000-01-01T00:00:00Z");
     private static final Instant MAX = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
     private Datetimes() {}
 
+    private static Pattern form(String syntax) {
+        return Pattern.compile(syntax, Pattern.CASE_INSENSITIVE);
+    }
+
     /** Parses a datetime; returns null for other text. */
     public static @Nullable Instant tryParse(String text) {
-        Matcher matcher = SYNTAX.matcher(text);
-        if (!matcher.matches()) {
+        if (text.length() < MIN_LENGTH) {
             return null;
         }
-        // A filter parses every stored string, so invalid ones must not cost an exception each.
-        int year = number(matcher, "year");
-        int month = number(matcher, "month");
+        boolean hasWeekday = text.charAt(3) == ' ' || text.charAt(3) == ',';
+        for (Pattern form : hasWeekday ? WEEKDAY_FORMS : NUMERIC_FORMS) {
+            Matcher matcher = form.matcher(text);
+            if (matcher.matches()) {
+                return toInstant(matcher, text.endsWith(" BC"));
+            }
+        }
+        return null;
+    }
+
+    /** Like {@link #tryParse}, for only the forms that log entries before feature version 3 recognize. */
+    public static @Nullable Instant tryParseLegacy(String text) {
+        Matcher matcher = LEGACY.matcher(text);
+        return matcher.matches() ? toInstant(matcher, false) : null;
+    }
+
+    private static @Nullable Instant toInstant(Matcher matcher, boolean isBeforeCommonEra) {
+        int year = isBeforeCommonEra ? 1 - number(matcher, "year") : number(matcher, "year");
+        int month = month(matcher.group("month"));
         int day = number(matcher, "day");
-        if (month < 1 || month > 12 || !YearMonth.of(year, month).isValidDay(day)) {
+        ZoneOffset offset = offset(Objects.toString(matcher.group("offset"), "Z"));
+        // A filter parses every stored string, so invalid ones must not cost an exception each.
+        if (offset == null
+                || Math.abs(year) > MAX_STORED_YEAR
+                || month < 1
+                || month > 12
+                || !YearMonth.of(year, month).isValidDay(day)) {
             return null;
         }
+        // A leap second repeats the second before it, as in Instant.parse.
+        int second = Math.min(number(matcher, "second"), 59);
         String fraction = matcher.group("fraction");
         int nanos = fraction == null ? 0 : Integer.parseInt(fraction + "0".repeat(9 - fraction.length()));
-        return LocalDateTime.of(
-                        year,
-                        month,
-                        day,
-                        number(matcher, "hour"),
-                        number(matcher, "minute"),
-                        number(matcher, "second"),
-                        nanos)
-                .toInstant(ZoneOffset.of(Objects.toString(matcher.group("offset"), "Z")));
+        return LocalDateTime.of(year, month, day, number(matcher, "hour"), number(matcher, "minute"), second, nanos)
+                .toInstant(offset);
+    }
+
+    private static int month(String text) {
+        return Character.isDigit(text.charAt(0))
+                ? Integer.parseInt(text)
+                : MONTHS.indexOf(text.toUpperCase(Locale.ROOT)) + 1;
+    }
+
+    private static @Nullable ZoneOffset offset(String text) {
+        if (!Character.isLetter(text.charAt(0))) {
+            return ZoneOffset.of(text);
+        }
+        Integer hours = ZONE_HOURS.get(text.toUpperCase(Locale.ROOT));
+        return hours == null ? null : ZoneOffset.ofHours(hours);
     }
 
     private static int number(Matcher matcher, String group) {
@@ -55,7 +144,15 @@ public final class Datetimes {
 
     /** Parses a datetime; throws {@link ModelException} for other text. */
     public static Instant parse(String text) {
-        Instant instant = tryParse(text);
+        return require(tryParse(text), text);
+    }
+
+    /** Like {@link #parse}, for the forms of {@link #tryParseLegacy}. */
+    public static Instant parseLegacy(String text) {
+        return require(tryParseLegacy(text), text);
+    }
+
+    private static Instant require(@Nullable Instant instant, String text) {
         if (instant == null) {
             throw ModelException.malformed(
                     Checks.quote(text) + " is not a datetime; use RFC 3339, as in 2024-05-17T09:30:00Z");
@@ -63,7 +160,7 @@ public final class Datetimes {
         return instant;
     }
 
-    /** Checks that {@code instant}, if present, has a four-digit year, as the syntax requires. */
+    /** Checks that {@code instant}, if present, has a four-digit year, as RFC 3339 requires. */
     public static void check(@Nullable Instant instant) {
         if (instant != null && (instant.isBefore(MIN) || instant.isAfter(MAX))) {
             throw ModelException.invalid("datetime is " + instant + ", but its year must be from 0 to 9999");

@@ -79,6 +79,54 @@ class ValuesTest {
         assertThat(Datetimes.parse(text)).isEqualTo("2024-03-01T00:00:00Z");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2024-03-01T00:00Z",
+                "2024-03-01T01:00+01:00[Europe/Paris]",
+                "2024-03-01T00:00Z[UTC][u-ca=iso8601]",
+                "2024-03-01T01+01:00",
+                "2024-03-01 00:53:28+00:53:28",
+                "2024-03-01 00:00:00,000",
+                "2024-03-01 00:00:00 UTC",
+                "2024-03-01 05:30:00 +0530",
+                "+002024-03-01T00:00:00.000Z",
+                "Fri, 01 Mar 2024 00:00:00 GMT",
+                "Fri Mar 01 2024 01:00:00 GMT+0100 (Central European Standard Time)",
+                "Fri Mar 01 2024",
+                "Fri Mar 01 01:00:00 CET 2024",
+                "Fri Mar 01 03:00:00 GMT+03:00 2024",
+                "Fri Mar  1 00:00:00 2024",
+                "Thu Feb 29 16:00:00.00 2024 PST"
+            })
+    void parsesPrintedDatetimesExceptInOldLogEntries(String text) {
+        assertThat(Datetimes.parse(text)).isEqualTo("2024-03-01T00:00:00Z");
+        assertThat(Datetimes.tryParseLegacy(text)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2024-03-01T00:00[Europe/Paris]",
+                "Fri Mar 01 00:00:00 IST 2024",
+                "2024-03-01 01:00 PM",
+                "Fri Foo 01 2024",
+                "2023-02-29T00:00Z",
+                "2024-03-01T00:00+18:01",
+                "2024-03-01T00:00+01:0000",
+                "+999999-01-01",
+                "03/01/2024"
+            })
+    void ambiguousOrImpossibleTextIsNotADatetime(String text) {
+        assertThat(Datetimes.tryParse(text)).isNull();
+    }
+
+    @Test
+    void parsesErasAndLeapSeconds() {
+        assertThat(Datetimes.parse("0044-03-15 12:00:00 BC")).isEqualTo("-0043-03-15T12:00:00Z");
+        assertThat(Datetimes.parse("2016-12-31T23:59:60Z")).isEqualTo("2016-12-31T23:59:59Z");
+    }
+
     @Test
     void convertsJavaValuesToTheStoredForm() {
         ObjectNode payload = Payloads.of(Map.of("n", 1L, "f", 0.1f, "t", Instant.EPOCH, "g", new GeoPoint(0, 1)));

@@ -2,7 +2,9 @@ package io.grape.model.filter;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,5 +30,26 @@ public record Bounds<T>(
             }
         }
         return present;
+    }
+
+    /** Returns these bounds with each present one converted. */
+    public <R> Bounds<R> map(Function<T, R> conversion) {
+        return new Bounds<>(
+                gt == null ? null : conversion.apply(gt),
+                gte == null ? null : conversion.apply(gte),
+                lt == null ? null : conversion.apply(lt),
+                lte == null ? null : conversion.apply(lte));
+    }
+
+    /** Returns whether a value meets {@code gt} and {@code gte}. */
+    public boolean meetsLower(T value, Comparator<T> order) {
+        return (gt == null || order.compare(value, gt) > 0) && (gte == null || order.compare(value, gte) >= 0);
+    }
+
+    /** Returns whether a value meets all bounds. */
+    public boolean contains(T value, Comparator<T> order) {
+        return meetsLower(value, order)
+                && (lt == null || order.compare(value, lt) < 0)
+                && (lte == null || order.compare(value, lte) <= 0);
     }
 }

@@ -2,6 +2,7 @@ package io.grape.model.filter;
 
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
+import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
@@ -18,15 +19,19 @@ public record Field(PayloadPath path) {
     public Filter eq(String value) {
         return new Filter.Match(path, value);
     }
-    /** Matches an equal integer. A stored {@code 1.0} is not an integer; use {@link #between} for floats. */
+    /** Matches an equal number, such as a stored {@code 1} or {@code 1.0}. Use {@link #between} for fractions. */
     public Filter eq(long value) {
+        return new Filter.Match(path, value);
+    }
+    /** Matches an equal number; for unsigned integers up to 2^64-1. */
+    public Filter eq(BigInteger value) {
         return new Filter.Match(path, value);
     }
     /** Matches an equal boolean. */
     public Filter eq(boolean value) {
         return new Filter.Match(path, value);
     }
-    /** Matches the lower-case, hyphenated form of a UUID. */
+    /** Matches the lower-case, hyphenated form of a UUID; with a UUID index, matches every spelling. */
     public Filter eq(UUID value) {
         return new Filter.Match(path, value);
     }
@@ -74,12 +79,28 @@ public record Field(PayloadPath path) {
     public Filter gt(double bound) {
         return new Filter.Range(path, new Bounds<>(bound, null, null, null));
     }
+    /** Matches a number greater than {@code bound}, without rounding. */
+    public Filter gt(long bound) {
+        return new Filter.Range(path, new Bounds<>(bound, null, null, null));
+    }
+    /** Matches a number greater than {@code bound}, without rounding. */
+    public Filter gt(BigInteger bound) {
+        return new Filter.Range(path, new Bounds<>(bound, null, null, null));
+    }
     /** Matches a datetime after {@code bound}. */
     public Filter gt(Instant bound) {
         return new Filter.DatetimeRange(path, new Bounds<>(bound, null, null, null));
     }
     /** Matches a number of at least {@code bound}. */
     public Filter gte(double bound) {
+        return new Filter.Range(path, new Bounds<>(null, bound, null, null));
+    }
+    /** Matches a number of at least {@code bound}, without rounding. */
+    public Filter gte(long bound) {
+        return new Filter.Range(path, new Bounds<>(null, bound, null, null));
+    }
+    /** Matches a number of at least {@code bound}, without rounding. */
+    public Filter gte(BigInteger bound) {
         return new Filter.Range(path, new Bounds<>(null, bound, null, null));
     }
     /** Matches a datetime at or after {@code bound}. */
@@ -90,6 +111,14 @@ public record Field(PayloadPath path) {
     public Filter lt(double bound) {
         return new Filter.Range(path, new Bounds<>(null, null, bound, null));
     }
+    /** Matches a number less than {@code bound}, without rounding. */
+    public Filter lt(long bound) {
+        return new Filter.Range(path, new Bounds<>(null, null, bound, null));
+    }
+    /** Matches a number less than {@code bound}, without rounding. */
+    public Filter lt(BigInteger bound) {
+        return new Filter.Range(path, new Bounds<>(null, null, bound, null));
+    }
     /** Matches a datetime before {@code bound}. */
     public Filter lt(Instant bound) {
         return new Filter.DatetimeRange(path, new Bounds<>(null, null, bound, null));
@@ -98,12 +127,28 @@ public record Field(PayloadPath path) {
     public Filter lte(double bound) {
         return new Filter.Range(path, new Bounds<>(null, null, null, bound));
     }
+    /** Matches a number of at most {@code bound}, without rounding. */
+    public Filter lte(long bound) {
+        return new Filter.Range(path, new Bounds<>(null, null, null, bound));
+    }
+    /** Matches a number of at most {@code bound}, without rounding. */
+    public Filter lte(BigInteger bound) {
+        return new Filter.Range(path, new Bounds<>(null, null, null, bound));
+    }
     /** Matches a datetime at or before {@code bound}. */
     public Filter lte(Instant bound) {
         return new Filter.DatetimeRange(path, new Bounds<>(null, null, null, bound));
     }
     /** Matches a number from {@code min} to {@code max}, inclusive. */
     public Filter between(double min, double max) {
+        return new Filter.Range(path, new Bounds<>(null, min, null, max));
+    }
+    /** Matches a number from {@code min} to {@code max}, inclusive, without rounding. */
+    public Filter between(long min, long max) {
+        return new Filter.Range(path, new Bounds<>(null, min, null, max));
+    }
+    /** Matches a number from {@code min} to {@code max}, inclusive, without rounding. */
+    public Filter between(BigInteger min, BigInteger max) {
         return new Filter.Range(path, new Bounds<>(null, min, null, max));
     }
     /** Matches a datetime from {@code min} to {@code max}, inclusive. */

@@ -6,6 +6,7 @@ import io.grape.model.GeoPoint;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
+import io.grape.model.Scalars;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -144,7 +145,7 @@ public sealed interface Filter {
         /** Returns the path of the field. */
         PayloadPath path();
     }
-    /** Some value equals {@code value}, which is a String, Long or Boolean. Types are not coerced. */
+    /** Some value equals {@code value}, which is a String, a Boolean or an {@linkplain Scalars#integer integer}. */
     record Match(PayloadPath path, Object value) implements OnField {
         public Match {
             if (!(value instanceof Boolean)) {
@@ -152,13 +153,13 @@ public sealed interface Filter {
             }
         }
     }
-    /** Some value is in {@code values}, which are all Strings or all Longs. */
+    /** Some value is in {@code values}, which are all Strings or all integers. */
     record MatchAny(PayloadPath path, List<Object> values) implements OnField {
         public MatchAny {
             values = operands(values);
         }
     }
-    /** Some non-null value is outside {@code values}, which are all Strings or all Longs. */
+    /** Some non-null value is outside {@code values}, which are all Strings or all integers. */
     record MatchExcept(PayloadPath path, List<Object> values) implements OnField {
         public MatchExcept {
             values = operands(values);
@@ -181,10 +182,11 @@ public sealed interface Filter {
         /** The tokens are adjacent and in order; without an index, the text is a substring. */
         PHRASE
     }
-    /** Some number, compared as a double, is within the bounds. */
-    record Range(PayloadPath path, Bounds<Double> bounds) implements OnField {
+    /** Some number is within the bounds, compared exactly; see {@link Scalars}. */
+    record Range(PayloadPath path, Bounds<Number> bounds) implements OnField {
         public Range {
             bounds.present().forEach(bound -> Checks.finite("range bound", bound));
+            bounds = bounds.map(Scalars::canonical);
         }
     }
     /** Some datetime string is within the bounds, of which there is at least one. */
@@ -236,17 +238,18 @@ public sealed interface Filter {
         if (value instanceof String || value instanceof UUID) {
             return value.toString();
         }
-        if (value instanceof Long || value instanceof Integer) {
-            return ((Number) value).longValue();
+        Number integer = value instanceof Number number ? Scalars.integer(number) : null;
+        if (integer != null) {
+            return integer;
         }
         throw ModelException.malformed(
-                "cannot match " + value + ": expected a string or an integer; use a range for floats");
+                "cannot match " + value + ": expected a string or a 64-bit integer; use a range for other numbers");
     }
 
     private static List<Object> operands(List<Object> values) {
         Checks.range("number of values in a filter", values.size(), 0, MAX_VALUES);
         List<Object> operands = values.stream().map(Filter::operand).toList();
-        if (operands.stream().map(Object::getClass).distinct().count() > 1) {
+        if (operands.stream().map(String.class::isInstance).distinct().count() > 1) {
             throw ModelException.malformed("match list mixes strings and integers; use one condition for each type");
         }
         return operands;

@@ -191,7 +191,7 @@ public final class FilterCodec {
             case "range" ->
                 in.node().valueStream().anyMatch(JsonNode::isString)
                         ? new Filter.DatetimeRange(path, bounds(in, bound -> Datetimes.parse(bound.string())))
-                        : new Filter.Range(path, bounds(in, Input::float64));
+                        : new Filter.Range(path, bounds(in, Input::exactNumber));
             case "values_count" -> new Filter.ValuesCount(path, bounds(in, Input::integer));
             case "geo_radius" ->
                 new Filter.GeoRadius(
@@ -213,9 +213,9 @@ public final class FilterCodec {
         Input operand = in.get(kind);
         Field field = new Field(path);
         return switch (kind) {
-            case "value" -> new Filter.Match(path, operand.scalar());
-            case "any" -> field.in(operand.list(Input::scalar));
-            case "except" -> field.except(operand.list(Input::scalar));
+            case "value" -> new Filter.Match(path, operand.key());
+            case "any" -> field.in(operand.list(Input::key));
+            case "except" -> field.except(operand.list(Input::key));
             case "prefix" -> field.startsWith(operand.string());
             case "text" -> field.text(operand.string());
             case "text_any" -> field.textAny(operand.string());

@@ -4,6 +4,7 @@ import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
+import io.grape.model.Scalars;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -145,6 +146,18 @@ public final class Input {
             return integer();
         }
         return float64();
+    }
+    /** Returns this number as a Long or BigInteger if it is written as an integer, otherwise as a Double. */
+    public Number exactNumber() {
+        return node.isBigInteger() && !isLong() ? node.bigIntegerValue() : number();
+    }
+    /** Returns this value's {@link Scalars#key}. */
+    public Object key() {
+        Object key = Scalars.key(node);
+        if (key == null) {
+            throw expected("a string, a 64-bit integer or a boolean");
+        }
+        return key;
     }
     /** Returns this String, Long or Boolean. */
     public Object scalar() {

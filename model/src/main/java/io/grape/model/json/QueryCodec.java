@@ -171,7 +171,7 @@ public final class QueryCodec {
         Input start = in.get("start_from");
         return start.node().isString()
                 ? order.startFrom(Datetimes.parse(start.string()))
-                : order.startFrom(start.<Number>orNull(Input::number));
+                : order.startFrom(start.<Number>orNull(Input::exactNumber));
     }
 
     private static QueryRequest legacy(Input in, Query query) {

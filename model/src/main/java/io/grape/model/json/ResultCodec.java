@@ -50,7 +50,7 @@ public final class ResultCodec {
                 in.get("score").float32(),
                 in.get("payload").payloadOrEmpty(),
                 in.get("vector").or(Map.of(), PointCodec::vectors),
-                in.get("order_value").orNull(Input::number));
+                in.get("order_value").orNull(Input::exactNumber));
     }
     /** Encodes {@code {hits: [{value, count}]}}. */
     public static ObjectNode encodeFacets(List<FacetCount> counts) {
@@ -66,7 +66,7 @@ public final class ResultCodec {
         return Input.of(tree)
                 .get("hits")
                 .list(in ->
-                        new FacetCount(in.get("value").scalar(), in.get("count").integer()));
+                        new FacetCount(in.get("value").key(), in.get("count").integer()));
     }
     /** Encodes the result of {@code request} as {@code {groups: [{id, hits, lookup}]}}. */
     public static ObjectNode encodeGroups(List<HitGroup> groups, GroupsRequest request) {

@@ -3,6 +3,7 @@ package io.grape.model.json;
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Locale;
@@ -56,6 +57,7 @@ public final class Trees {
             case Boolean bool -> NODES.booleanNode(bool);
             case Double number -> NODES.numberNode(number.doubleValue());
             case Float number -> NODES.numberNode(number.floatValue());
+            case BigInteger number -> NODES.numberNode(number);
             case Number number -> NODES.numberNode(number.longValue());
             case Enum<?> constant -> NODES.stringNode(name(constant));
             default -> NODES.stringNode(value.toString());

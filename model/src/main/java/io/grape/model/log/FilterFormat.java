@@ -1,5 +1,6 @@
 package io.grape.model.log;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.ModelException;
@@ -8,6 +9,7 @@ import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.Input;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,32 +18,37 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads the filters in log entries. */
 final class FilterFormat {
-    private FilterFormat() {}
+    /** Whether operands are limited to signed integers and the datetime forms of release 0.2.0. */
+    private final boolean isLegacy;
 
-    static Filter filter(Input in) {
+    FilterFormat(int featureVersion) {
+        isLegacy = featureVersion < FeatureVersion.RELEASE_0_3;
+    }
+
+    Filter filter(Input in) {
         return in.isPresent() ? clauses(in) : Filter.all();
     }
 
-    private static Filter clauses(Input in) {
+    private Filter clauses(Input in) {
         in.allowOnly("must", "should", "must_not", "min_should");
-        List<Filter> all = new ArrayList<>(in.get("must").oneOrMany(FilterFormat::condition));
-        List<Filter> should = in.get("should").oneOrMany(FilterFormat::condition);
+        List<Filter> all = new ArrayList<>(in.get("must").oneOrMany(this::condition));
+        List<Filter> should = in.get("should").oneOrMany(this::condition);
         if (!should.isEmpty()) {
             all.add(Filter.anyOf(should));
         }
-        List<Filter> mustNot = in.get("must_not").oneOrMany(FilterFormat::condition);
+        List<Filter> mustNot = in.get("must_not").oneOrMany(this::condition);
         if (!mustNot.isEmpty()) {
             all.add(Filter.not(Filter.anyOf(mustNot)));
         }
         Input some = in.get("min_should");
         if (some.isPresent()) {
             all.add(new Filter.AtLeast(
-                    some.get("min_count").count(), some.get("conditions").list(FilterFormat::condition)));
+                    some.get("min_count").count(), some.get("conditions").list(this::condition)));
         }
         return Filter.allOf(all);
     }
 
-    private static Filter condition(Input in) {
+    private Filter condition(Input in) {
         if (in.has("key")) {
             return field(in);
         }
@@ -64,7 +71,7 @@ final class FilterFormat {
     }
 
     /** Decodes a key with its tests, all of which must hold. */
-    private static Filter field(Input in) {
+    private Filter field(Input in) {
         in.allowOnly(
                 "key",
                 "match",
@@ -86,13 +93,13 @@ final class FilterFormat {
         return Filter.allOf(tests);
     }
 
-    private static Filter test(PayloadPath path, String name, Input in) {
+    private Filter test(PayloadPath path, String name, Input in) {
         return switch (name) {
             case "match" -> match(path, in);
             case "range" ->
                 in.node().valueStream().anyMatch(JsonNode::isString)
-                        ? new Filter.DatetimeRange(path, bounds(in, bound -> Datetimes.parse(bound.string())))
-                        : new Filter.Range(path, bounds(in, Input::float64));
+                        ? new Filter.DatetimeRange(path, bounds(in, this::datetime))
+                        : new Filter.Range(path, bounds(in, Input::exactNumber));
             case "values_count" -> new Filter.ValuesCount(path, bounds(in, Input::integer));
             case "geo_radius" ->
                 new Filter.GeoRadius(
@@ -109,19 +116,27 @@ final class FilterFormat {
         };
     }
 
-    private static Filter match(PayloadPath path, Input in) {
+    private Filter match(PayloadPath path, Input in) {
         String kind = in.variant("value", "any", "except", "prefix", "text", "text_any", "phrase");
         Input operand = in.get(kind);
         Field field = new Field(path);
         return switch (kind) {
-            case "value" -> new Filter.Match(path, operand.scalar());
-            case "any" -> field.in(operand.list(Input::scalar));
-            case "except" -> field.except(operand.list(Input::scalar));
+            case "value" -> new Filter.Match(path, operand(operand));
+            case "any" -> field.in(operand.list(this::operand));
+            case "except" -> field.except(operand.list(this::operand));
             case "prefix" -> field.startsWith(operand.string());
             case "text" -> field.text(operand.string());
             case "text_any" -> field.textAny(operand.string());
             default -> field.phrase(operand.string());
         };
+    }
+
+    private Object operand(Input in) {
+        return isLegacy ? in.scalar() : in.key();
+    }
+
+    private Instant datetime(Input in) {
+        return isLegacy ? Datetimes.parseLegacy(in.string()) : Datetimes.parse(in.string());
     }
 
     private static <T> Bounds<T> bounds(Input in, Function<Input, T> bound) {

@@ -1,5 +1,6 @@
 package io.grape.model.log;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
 import io.grape.model.json.Input;
@@ -14,8 +15,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Decodes what the log stores. Feature versions 1 to 3 share one syntax. The result depends only on the input, and invalid
- * input causes a {@link ModelException}. Thread-safe.
+ * Decodes what the log stores. Each feature version accepts the syntax of the earlier ones. The result depends
+ * only on the arguments, and invalid input causes a {@link ModelException}. Thread-safe.
  */
 public final class LogDecoder {
     private static final int MAX_CBOR_TOKENS = 8 << 20;
@@ -25,18 +26,18 @@ public final class LogDecoder {
 
     private LogDecoder() {}
 
-    /** Decodes the CBOR body of an {@code Update} entry. */
+    /** Decodes the CBOR body of an {@code Update} entry that was applied successfully, under any feature version. */
     public static List<Update> updates(byte[] body) {
-        return updates(body, 0, body.length);
+        return updates(body, 0, body.length, FeatureVersion.LATEST);
     }
 
-    static List<Update> updates(byte[] bytes, int offset, int length) {
-        return updates(CBOR.parse(bytes, offset, length, RequestReader::read));
+    static List<Update> updates(byte[] bytes, int offset, int length, int featureVersion) {
+        return updates(CBOR.parse(bytes, offset, length, RequestReader::read), featureVersion);
     }
 
-    /** Decodes the parsed body of an {@code Update} entry. */
-    public static List<Update> updates(JsonNode body) {
-        return Input.of(body).list(UpdateFormat::update);
+    /** Decodes the parsed body of an {@code Update} entry under a {@link FeatureVersion}. */
+    public static List<Update> updates(JsonNode body, int featureVersion) {
+        return Input.of(body).list(new UpdateFormat(featureVersion)::update);
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */

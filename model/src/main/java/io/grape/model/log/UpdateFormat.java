@@ -17,9 +17,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the operations of an {@code Update} entry. */
 final class UpdateFormat {
-    private UpdateFormat() {}
+    private final FilterFormat filters;
 
-    static Update update(Input tagged) {
+    UpdateFormat(int featureVersion) {
+        filters = new FilterFormat(featureVersion);
+    }
+
+    Update update(Input tagged) {
         String operation = tagged.variant(
                 "upsert",
                 "update_vectors",
@@ -37,7 +41,7 @@ final class UpdateFormat {
             case "upsert" -> upsert(in);
             case "update_vectors" ->
                 new Update.UpdateVectors(
-                        in.get("points").list(PointFormat::point), FilterFormat.filter(in.get("update_filter")));
+                        in.get("points").list(PointFormat::point), filters.filter(in.get("update_filter")));
             case "delete" -> new Update.Delete(selector(in));
             case "set_payload" ->
                 new Update.SetPayload(
@@ -62,14 +66,14 @@ final class UpdateFormat {
         return in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
     }
 
-    private static Update upsert(Input in) {
+    private Update upsert(Input in) {
         List<Point> points = in.variant("points", "batch").equals("points")
                 ? in.get("points").list(PointFormat::point)
                 : columns(in.get("batch"));
         return new Update.Upsert(
                 points,
                 in.get("update_mode").or(Update.Mode.UPSERT, mode -> mode.constant(Update.Mode.class)),
-                FilterFormat.filter(in.get("update_filter")));
+                filters.filter(in.get("update_filter")));
     }
 
     private static List<Point> columns(Input in) {
@@ -99,9 +103,9 @@ final class UpdateFormat {
         return values;
     }
 
-    private static Selector selector(Input in) {
+    private Selector selector(Input in) {
         return in.variant("points", "filter").equals("points")
                 ? Selector.ids(in.get("points").list(PointFormat::id))
-                : Selector.where(FilterFormat.filter(in.get("filter")));
+                : Selector.where(filters.filter(in.get("filter")));
     }
 }

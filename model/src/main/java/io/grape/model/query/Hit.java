@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param score the query's score; 1 for reads that compute none
  * @param payload the selected payload fields; empty if none were selected
  * @param vectors the selected vectors, by name
- * @param orderValue the Long or Double that the read is ordered by, in epoch microseconds for a datetime; or null
+ * @param orderValue the Long, BigInteger or Double that the read is ordered by, in epoch microseconds for a datetime; or null
  */
 public record Hit(
         PointId id,

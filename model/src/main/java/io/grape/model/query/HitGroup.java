@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hits that share a key.
  *
- * @param key a String or a Long
+ * @param key a String or a Long; a BigInteger for an integer of 2^63 or more
  * @param hits the hits, best first
  * @param lookup the point whose id equals the key, if it was requested and exists
  */

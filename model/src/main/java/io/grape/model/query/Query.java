@@ -5,6 +5,7 @@ import io.grape.model.Datetimes;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
+import io.grape.model.Scalars;
 import io.grape.model.VectorInput;
 import io.grape.model.filter.Filter;
 import java.time.Instant;
@@ -101,12 +102,13 @@ public sealed interface Query {
      *
      * @param key path of the field
      * @param descending whether the largest value comes first
-     * @param startFrom inclusive first value as a Long or Double, in epoch microseconds for a datetime; or null
+     * @param startFrom inclusive first value, compared exactly; in epoch microseconds for a datetime; or null
      */
     record OrderBy(
             PayloadPath key, boolean descending, @Nullable Number startFrom) implements Query {
         public OrderBy {
-            startFrom = startFrom == null ? null : Checks.longOrDouble("start_from", startFrom);
+            Checks.finite("start_from", startFrom);
+            startFrom = startFrom == null ? null : Scalars.canonical(startFrom);
         }
         /** Orders by ascending value. */
         public static OrderBy asc(String path) {

@@ -6,6 +6,6 @@ public enum Datatype {
     FLOAT32,
     /** Two bytes per component, in IEEE 754 half precision. */
     FLOAT16,
-    /** One byte per component; values are truncated and clamped to 0-255. */
+    /** One byte per component; values must be from 0 to 255, and fractions are truncated. */
     UINT8
 }

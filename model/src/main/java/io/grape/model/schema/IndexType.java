@@ -7,15 +7,15 @@ import io.grape.model.GeoPoint;
 public enum IndexType {
     /** Whole strings. */
     KEYWORD,
-    /** Signed 64-bit integers. */
+    /** Whole numbers from -2^63 to 2^64-1, including those written as floats. */
     INTEGER,
-    /** Numbers, as doubles. */
+    /** All numbers. Integers are not rounded. */
     FLOAT,
     /** Booleans. */
     BOOL,
     /** Strings that {@link Datetimes} parses. */
     DATETIME,
-    /** Strings that are UUIDs. */
+    /** Strings that are UUIDs. All spellings of one UUID are equal in a field with this index. */
     UUID,
     /** Locations; see {@link GeoPoint}. */
     GEO,

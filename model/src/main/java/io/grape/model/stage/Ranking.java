@@ -1,6 +1,7 @@
 package io.grape.model.stage;
 
 import io.grape.model.PointId;
+import io.grape.model.Scalars;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.Query;
 import io.grape.model.schema.Metric;
@@ -19,7 +20,7 @@ import java.util.function.ToDoubleFunction;
  */
 public final class Ranking {
     /** Booleans, then integers, then strings, each ascending. */
-    public static final Comparator<Object> FACET_VALUES = Ranking::compareValues;
+    public static final Comparator<Object> FACET_VALUES = Scalars::compare;
 
     /** Most frequent first, and ties by value. */
     public static final Comparator<FacetCount> FACET_COUNTS =
@@ -49,7 +50,7 @@ public final class Ranking {
     public static Comparator<StageHit> of(Stage.Points stage, Metric metric) {
         if (stage.request().query() instanceof Query.OrderBy orderBy) {
             Comparator<StageHit> byValue =
-                    Comparator.comparing(hit -> Objects.requireNonNull(hit.orderValue()), Ranking::compareValues);
+                    Comparator.comparing(hit -> Objects.requireNonNull(hit.orderValue()), Scalars::compare);
             return (orderBy.descending() ? byValue.reversed() : byValue).thenComparing(StageHit::id);
         }
         return stage.request().query() instanceof Query.Sample
@@ -84,16 +85,5 @@ public final class Ranking {
         long z = (value ^ (value >>> 30)) * 0xBF58_476D_1CE4_E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D0_49BB_1331_11EBL;
         return z ^ (z >>> 31);
-    }
-
-    private static int compareValues(Object a, Object b) {
-        if (a instanceof Long left && b instanceof Long right) {
-            return Long.compare(left, right);
-        }
-        if (a instanceof Number left && b instanceof Number right) {
-            return Double.compare(left.doubleValue(), right.doubleValue());
-        }
-        int byType = a.getClass().getName().compareTo(b.getClass().getName());
-        return byType != 0 ? byType : a.toString().compareTo(b.toString());
     }
 }

@@ -5,6 +5,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.query.FacetCount;
 import io.grape.model.schema.Metric;
@@ -133,9 +134,7 @@ public final class StageResultCodec {
                 new PointId(node.required(0).longValue(), node.required(1).longValue()),
                 node.required(2).longValue(),
                 node.required(3).numberValue().floatValue(),
-                node.hasNonNull(4)
-                        ? Checks.longOrDouble("order value", node.get(4).numberValue())
-                        : null,
+                node.hasNonNull(4) ? Input.of(node.get(4)).exactNumber() : null,
                 node.required(5).binaryValue(),
                 vectors,
                 keys);
@@ -153,10 +152,7 @@ public final class StageResultCodec {
     }
 
     static Object decodeKey(JsonNode node) {
-        if (node.isBoolean()) {
-            return node.booleanValue();
-        }
-        return node.isString() ? node.stringValue() : node.longValue();
+        return Input.of(node).key();
     }
 
     static JsonNode encodeStatistics(StageResult.Statistics statistics) {

@@ -4,8 +4,10 @@ import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
+import io.grape.model.Scalars;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
+import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +143,8 @@ public final class WhereParser {
         if (in.accept("in")) {
             List<Object> values = values();
             boolean uniform = values.stream().allMatch(String.class::isInstance)
-                    || values.stream().allMatch(Long.class::isInstance);
+                    || values.stream()
+                            .allMatch(value -> value instanceof Number number && Scalars.integer(number) != null);
             return in.at(
                     start,
                     () -> uniform
@@ -179,7 +182,7 @@ public final class WhereParser {
         int start = in.position();
         if (in.accept("circle", "(")) {
             GeoPoint center = comma(location());
-            double radiusMeters = closed(number());
+            double radiusMeters = closed(number()).doubleValue();
             return in.at(start, () -> new Filter.GeoRadius(path, center, radiusMeters));
         }
         if (in.accept("box", "(")) {
@@ -205,14 +208,14 @@ public final class WhereParser {
         if (!in.accept("(")) {
             throw in.expected("a location: (lat, lon)");
         }
-        double lat = comma(number());
-        double lon = closed(number());
+        double lat = comma(number()).doubleValue();
+        double lon = closed(number()).doubleValue();
         return in.at(start, () -> new GeoPoint(lat, lon));
     }
 
     private static Filter equalTo(PayloadPath path, Object value) {
         return switch (value) {
-            case Double number -> new Filter.Range(path, bounds("=", number));
+            case Number number when Scalars.integer(number) == null -> new Filter.Range(path, bounds("=", number));
             case Instant instant -> new Filter.DatetimeRange(path, bounds("=", instant));
             default -> new Filter.Match(path, value);
         };
@@ -269,17 +272,10 @@ public final class WhereParser {
                             ? "a value; test for null with 'is null'"
                             : "a number, true, false or a string in quotes");
         }
-        if (!digits.matches("[+-]?\\d+")) {
-            return finite(start, digits);
-        }
-        try {
-            return Long.parseLong(digits);
-        } catch (NumberFormatException tooLarge) {
-            throw in.error(start, "the integer is outside the signed 64-bit range; add .0 to compare it as a float");
-        }
+        return finite(start, digits);
     }
 
-    private double number() {
+    private Number number() {
         int start = in.position();
         String digits = in.acceptNumber();
         if (digits == null) {
@@ -288,12 +284,12 @@ public final class WhereParser {
         return finite(start, digits);
     }
 
-    private double finite(int start, String digits) {
+    private Number finite(int start, String digits) {
         double number = Double.parseDouble(digits);
         if (Double.isInfinite(number)) {
             throw in.error(start, "the magnitude of the number exceeds " + Double.MAX_VALUE);
         }
-        return number;
+        return digits.matches("[+-]?\\d+") ? new BigInteger(digits) : Double.valueOf(number);
     }
 
     private int count() {

@@ -10,6 +10,7 @@ import io.grape.model.GeoPoint;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,9 @@ class WhereParserTest {
                     "a<-1 or a<=.5 or a>1e3",
                     Filter.anyOf(
                             field("a").lt(-1), field("a").lte(0.5), field("a").gt(1000))),
+            entry("a = 1.0", A),
+            entry("a > 9007199254740993", field("a").gt(9007199254740993L)),
+            entry("a <= 9223372036854775809", field("a").lte(new BigInteger("9223372036854775809"))),
             entry("a = 9007199254740993", field("a").eq(9007199254740993L)),
             entry(
                     "a in (1, 2.5, 'x')",
@@ -97,7 +101,7 @@ class WhereParserTest {
             a = ^null                       | is null
             t > ^2024-05-17                 | datetimes need quotes
             t > ^'yesterday'                | RFC 3339
-            a = ^9223372036854775808        | 64-bit
+            a ^except (1.5)                 | 64-bit
             a < ^1e999                      | exceeds
             has_id(1, ^-1)                  | point id
             ^slice(2, 2)                    | slice index

@@ -10,8 +10,10 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputRow;
 import io.grape.ingest.format.RowSource;
 import io.grape.model.ModelException;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
+import io.grape.model.update.WriteVectors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -201,7 +203,9 @@ final class FileIngest {
             if (batch.isPlain(row)) {
                 validatePlain(row);
             } else {
-                Updates.checkVectors(Update.upsert(row.point()), collection.schema());
+                Update upsert = Update.upsert(row.point());
+                Updates.checkVectors(upsert, collection.schema());
+                WriteVectors.check(upsert, collection.schema());
             }
             long length = batch.encodedLength(row);
             if (length > MAX_POINT_BYTES) {
@@ -230,6 +234,11 @@ final class FileIngest {
         }
         if (!(squaredNorm <= Updates.MAX_NORM * Updates.MAX_NORM)) {
             row.reject(ErrorCode.NOT_FINITE, "vector contains NaN or infinity, or its norm overflows float32");
+        } else if (vector.length == collection.dimension()) {
+            VectorColumn column = collection.schema().denseDefault();
+            if (column != null && !WriteVectors.fits(vector, vector.length, column.spec())) {
+                row.reject(ErrorCode.BAD_REQUEST, WriteVectors.describeLoss("the row", vector, column));
+            }
         }
     }
 

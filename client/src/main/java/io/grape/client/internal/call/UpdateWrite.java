@@ -19,6 +19,7 @@ import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
 import io.grape.model.update.Updates;
 import io.grape.model.update.WriteFilters;
+import io.grape.model.update.WriteVectors;
 import io.grape.shards.ShardTable;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -55,6 +56,7 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
     public static UpdateWrite of(CollectionInfo collection, List<Update> operations, ShardTable table) {
         for (Update operation : operations) {
             Updates.checkVectors(operation, collection.schema());
+            WriteVectors.check(operation, collection.schema());
             WriteFilters.check(operation, collection.schema(), null);
         }
         UpdateCost.check(operations);

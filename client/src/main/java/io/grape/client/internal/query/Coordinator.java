@@ -109,8 +109,8 @@ public final class Coordinator {
     }
 
     private static Optional<PointId> idOf(Object key) {
-        if (key instanceof Long number) {
-            return number < 0 ? Optional.empty() : Optional.of(PointId.of(number));
+        if (key instanceof Number number) {
+            return number.doubleValue() < 0 ? Optional.empty() : Optional.of(PointId.of(number.longValue()));
         }
         return Optional.ofNullable(PointId.tryParseUuid(key.toString())).map(PointId::of);
     }

@@ -76,7 +76,7 @@ final class HitGrouper {
             incomplete.addAll(added.keySet());
             // Excluding the ids guarantees progress past points whose values are not valid keys.
             hits.forEach(hit -> seen.add(hit.id()));
-            unseen = Filter.allOf(Filter.not(Filter.hasId(seen)), hasOtherKey(String.class), hasOtherKey(Long.class));
+            unseen = Filter.allOf(Filter.not(Filter.hasId(seen)), hasOtherKey(String.class), hasOtherKey(Number.class));
         }
         return incomplete;
     }

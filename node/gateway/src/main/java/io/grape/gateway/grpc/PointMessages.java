@@ -8,6 +8,7 @@ import io.grape.model.query.Hit;
 import io.grape.model.query.HitGroup;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Points;
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class PointMessages {
             switch (group.key()) {
                 case Long number when number >= 0 -> message.getIdBuilder().setUnsignedValue(number);
                 case Long number -> message.getIdBuilder().setIntegerValue(number);
+                case BigInteger number -> message.getIdBuilder().setUnsignedValue(number.longValue());
                 default -> message.getIdBuilder().setStringValue(group.key().toString());
             }
             if (group.lookup() != null) {

@@ -119,7 +119,8 @@ final class NaiveCollection {
 
     List<FacetCount> facet(FacetRequest request) {
         IndexType type = indexes.get(request.key().toString());
-        Map<Object, Long> counts = new TreeMap<>();
+        Map<Object, Long> counts = new TreeMap<>(
+                type == IndexType.INTEGER ? Comparator.comparing(value -> NaiveFilter.exact((Number) value)) : null);
         for (Stored point : select(request.filter())) {
             NaiveJson.elementsAt(point.payload(), request.key())
                     .map(value -> facetValue(type, value))
@@ -164,6 +165,9 @@ final class NaiveCollection {
             case Double number
             when type == IndexType.INTEGER && number % 1 == 0 && number >= -0x1p63 && number < 0x1p63 ->
                 number.longValue();
+            case Double number
+            when type == IndexType.INTEGER && number >= 0x1p63 && number < 0x1p64 ->
+                NaiveFilter.exact(number).toBigInteger();
             case Boolean flag when type == IndexType.BOOL -> flag;
             case null, default -> null;
         };

@@ -6,6 +6,7 @@ import io.grape.model.PointId;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.IndexType;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -46,17 +47,17 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
         List<Object> values = NaiveJson.valuesAt(json, filter.path());
         Stream<Object> elements = NaiveJson.elementsAt(json, filter.path());
         return switch (filter) {
-            case Filter.Match match -> elements.anyMatch(match.value()::equals);
-            case Filter.MatchAny any ->
-                elements.anyMatch(value -> value != null && any.values().contains(value));
+            case Filter.Match match -> elements.anyMatch(value -> isListed(value, List.of(match.value())));
+            case Filter.MatchAny any -> elements.anyMatch(value -> isListed(value, any.values()));
             case Filter.MatchExcept except ->
-                elements.anyMatch(value -> value != null && !except.values().contains(value));
+                elements.anyMatch(value -> value != null && !isListed(value, except.values()));
             case Filter.MatchPrefix match ->
                 only(String.class, elements).anyMatch(text -> text.startsWith(match.prefix()));
             case Filter.MatchText match ->
                 testText(match, only(String.class, elements).toList());
             case Filter.Range range ->
-                only(Number.class, elements).anyMatch(number -> within(number.doubleValue() + 0.0, range.bounds()));
+                only(Number.class, elements)
+                        .anyMatch(number -> within(exact(number), range.bounds().map(NaiveFilter::exact)));
             case Filter.DatetimeRange range ->
                 only(String.class, elements)
                         .flatMap(NaiveFilter::datetime)
@@ -81,6 +82,17 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
                                 && new NaiveFilter(indexes, null, element, prefix + path + ".").test(nested.filter()));
             }
         };
+    }
+
+    private static boolean isListed(Object value, List<Object> operands) {
+        return operands.stream()
+                .anyMatch(operand -> operand instanceof Number a && value instanceof Number b
+                        ? exact(a).equals(exact(b))
+                        : operand.equals(value));
+    }
+
+    static BigDecimal exact(Number number) {
+        return number instanceof Double real ? new BigDecimal(real) : new BigDecimal(number.toString());
     }
 
     private boolean testText(Filter.MatchText match, List<String> strings) {

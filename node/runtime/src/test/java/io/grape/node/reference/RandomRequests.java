@@ -104,14 +104,21 @@ final class RandomRequests {
     Vector vector(String name) {
         VectorSpec spec = model.specs.get(name);
         return switch (spec.kind()) {
-            case DENSE -> Vector.dense(floats(spec.dimension()));
-            case MULTI ->
-                Vector.multi(some(1, 3, () -> floats(spec.dimension())).toArray(float[][]::new));
+            case DENSE -> Vector.dense(storable(spec));
+            case MULTI -> Vector.multi(some(1, 3, () -> storable(spec)).toArray(float[][]::new));
             case SPARSE -> {
                 int[] indices = random.ints(random.nextInt(5), -2, 6).distinct().toArray();
                 yield spec.idf() && !oneIn(4) ? Vector.text(words(4)) : Vector.sparse(indices, floats(indices.length));
             }
         };
+    }
+
+    private float[] storable(VectorSpec spec) {
+        float[] values = floats(spec.dimension());
+        for (int i = 0; spec.datatype() == Datatype.UINT8 && i < values.length; i++) {
+            values[i] = Math.min(2 * Math.abs(values[i]), 255);
+        }
+        return values;
     }
 
     float[] floats(int count) {
@@ -235,8 +242,7 @@ final class RandomRequests {
 
     private Filter comparison(Field field) {
         IndexType type = typeOf(field.path().toString());
-        Supplier<Filter> range =
-                () -> new Filter.Range(field.path(), bounds(() -> ((Number) scalar(type)).doubleValue() + 0.0));
+        Supplier<Filter> range = () -> new Filter.Range(field.path(), bounds(() -> (Number) scalar(type)));
         return switch (type) {
             case KEYWORD, UUID, INTEGER ->
                 switch (random.nextInt(4)) {

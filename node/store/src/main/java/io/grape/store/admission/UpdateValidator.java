@@ -14,6 +14,7 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
 import io.grape.model.update.WriteFilters;
+import io.grape.model.update.WriteVectors;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
@@ -64,12 +65,16 @@ public final class UpdateValidator {
         checkHeap(decodedBytes, shareBytes);
         JsonNode tree = UpdateBatches.parse(frame, body.wrapAdjustment(), body.capacity());
         // The rules must see what apply will see.
-        List<Update> operations = LogDecoder.updates(tree);
+        List<Update> operations = LogDecoder.updates(tree, state.featureVersion());
         tree.forEach(operation -> UpdateRequests.checkNothingIgnored(Input.of(operation)));
         checkHeap(decodedBytes + UpdateCost.check(operations), shareBytes);
         checkFilters(operations, collection.schema());
+        // Apply answers a stale name with STALE_CATALOG, and the client then uses the right collection's schema.
+        if (collection.matchesName(decoder.nameHash())) {
+            operations.forEach(operation -> WriteVectors.check(operation, collection.schema()));
+        }
         DamageCheck.check(operations, collection, state);
-        // Vectors are checked only in apply, so that a retry of an applied update gets its recorded outcome.
+        // Vector names and shapes are checked only in apply, so that a retry gets its recorded outcome.
     }
 
     private static void checkFilters(List<Update> operations, CollectionSchema schema) {

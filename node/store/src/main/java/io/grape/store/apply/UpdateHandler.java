@@ -91,7 +91,8 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         decoder.wrapOperations(body);
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(reader.read(body), collection.schema(), state.featureVersion());
+            batch = new CompiledBatch(
+                    reader.read(body, state.featureVersion()), collection.schema(), state.featureVersion());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;

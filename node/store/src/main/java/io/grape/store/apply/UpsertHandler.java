@@ -26,6 +26,7 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
     private final UpsertView upsert = new UpsertView();
     private final Row row = new Row();
     private final VectorValidator vectorValidator = new VectorValidator();
+    private final DatatypeCheck datatypes = new DatatypeCheck();
 
     @Override
     @HotPath
@@ -49,6 +50,9 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
             return code;
         }
         code = checkPoints(request, limits.node());
+        if (code == ErrorCode.OK) {
+            code = datatypes.check(request, upsert, collection);
+        }
         if (code == ErrorCode.OK) {
             code = Ownership.checkBeforeAppend(request, state.shards());
         }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Collection extends CollectionDescriptor {
     private final CollectionStore store;
     private final @Nullable Column defaultColumn;
+    private final @Nullable VectorColumn defaultVector;
     private final long[] nameHashes;
 
     /** Creates a collection whose store has the columns of the definition's schema. */
@@ -19,6 +20,7 @@ public final class Collection extends CollectionDescriptor {
         super(definition);
         this.store = store;
         VectorColumn vector = definition.schema().denseDefault();
+        this.defaultVector = vector;
         this.defaultColumn = vector == null ? null : WireConversions.column(vector);
         this.nameHashes =
                 definition.names().stream().mapToLong(Names::hash).sorted().toArray();
@@ -31,6 +33,10 @@ public final class Collection extends CollectionDescriptor {
     /** Returns the column that plain requests use, or null if the default vector is absent or not dense. */
     public @Nullable Column defaultColumn() {
         return defaultColumn;
+    }
+    /** Returns the definition of the {@link #defaultColumn}, or null. */
+    public @Nullable VectorColumn defaultVector() {
+        return defaultVector;
     }
     /** Returns the dimension of the {@link #defaultColumn}, or 0 if there is none. */
     public int dimension() {

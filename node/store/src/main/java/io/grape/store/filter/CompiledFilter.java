@@ -5,6 +5,7 @@ import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
+import io.grape.model.Scalars;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
@@ -25,13 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.DoublePredicate;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -40,7 +40,7 @@ import tools.jackson.databind.JsonNode;
  * result depends only on the filter, the schema, the point and the feature version. Not thread-safe.
  *
  * <p>Committed updates contain filters, so a condition may change its meaning only with a new feature version. Where a filter
- * is compiled with an older meaning, it must clear {@link #agreesWithIndexes}.
+ * is compiled with an older meaning that can select more points, it must clear {@link #agreesWithIndexes}.
  */
 public final class CompiledFilter {
     /** Cost of one condition, in the units of a work meter. */
@@ -57,6 +57,8 @@ public final class CompiledFilter {
     private final int featureVersion;
     private final Predicate<Subject> root;
     private boolean agreesWithIndexes = true;
+    /** Whether the condition being compiled is inside an odd number of negations. */
+    private boolean isNegated;
     /** The meter of the running test. */
     private WorkMeter meter = WorkMeter.UNLIMITED;
 
@@ -107,7 +109,7 @@ public final class CompiledFilter {
         return filter -> new CompiledFilter(filter, schema, featureVersion, analyzers);
     }
 
-    /** Returns whether the filter means what it does in the latest feature version, which the indexes follow. */
+    /** Returns whether every match is also a match in the latest feature version, which the indexes follow. */
     public boolean agreesWithIndexes() {
         return agreesWithIndexes;
     }
@@ -175,7 +177,12 @@ public final class CompiledFilter {
             case Filter.And and -> atLeast(and.filters().size(), and.filters(), scope);
             case Filter.Or or -> atLeast(1, mergeEqualities(or.filters()), scope);
             case Filter.AtLeast some -> atLeast(some.count(), some.filters(), scope);
-            case Filter.Not not -> condition(not.filter(), scope).negate();
+            case Filter.Not not -> {
+                isNegated = !isNegated;
+                Predicate<Subject> inner = condition(not.filter(), scope);
+                isNegated = !isNegated;
+                yield inner.negate();
+            }
             case Filter.HasId hasId -> {
                 Set<PointId> ids = new HashSet<>(hasId.ids());
                 yield point -> scope.isRoot() && ids.contains(point.id.get());
@@ -234,18 +241,40 @@ public final class CompiledFilter {
         };
     }
 
-    private Predicate<List<JsonNode>> fieldCondition(Filter.OnField field, PathScope scope) {
-        return switch (field) {
-            case Filter.Match match -> equalsAny(List.of(match.value()));
-            case Filter.MatchAny any -> equalsAny(any.values());
+    private ValueRules rulesFor(Filter.OnField field, PathScope scope) {
+        ValueRules latest = ValueRules.of(schema, scope.resolve(field.path()));
+        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
+            return latest;
+        }
+        // The latest rules only add equal values and datetimes, so most writes keep their indexes during an upgrade.
+        Predicate<Object> isUnchanged = operand -> latest == ValueRules.EXACT && !(operand instanceof Number);
+        agreesWithIndexes &= switch (field) {
+            case Filter.Match match -> !isNegated || isUnchanged.test(match.value());
+            case Filter.MatchAny any -> !isNegated || any.values().stream().allMatch(isUnchanged);
             case Filter.MatchExcept except ->
-                anyElement(isOneOf(except.values()).or(JsonNode::isNull).negate());
+                isNegated || except.values().stream().allMatch(isUnchanged);
+            case Filter.DatetimeRange _ -> !isNegated;
+            case Filter.Range range ->
+                range.bounds().present().stream()
+                        .allMatch(bound -> Math.abs(bound.doubleValue()) < Scalars.EXACT_DOUBLE_LIMIT);
+            default -> true;
+        };
+        return ValueRules.LEGACY;
+    }
+
+    private Predicate<List<JsonNode>> fieldCondition(Filter.OnField field, PathScope scope) {
+        ValueRules rules = rulesFor(field, scope);
+        return switch (field) {
+            case Filter.Match match -> equalsAny(List.of(match.value()), rules);
+            case Filter.MatchAny any -> equalsAny(any.values(), rules);
+            case Filter.MatchExcept except ->
+                anyElement(isOneOf(except.values(), rules).or(JsonNode::isNull).negate());
             case Filter.MatchPrefix prefix -> anyString(stored -> stored.startsWith(prefix.prefix()));
             case Filter.MatchText text -> text(text, scope);
-            case Filter.Range range -> range(range.bounds());
-            case Filter.DatetimeRange range -> datetimeRange(range.bounds(), scope);
+            case Filter.Range range -> range(range.bounds().map(rules::number), rules);
+            case Filter.DatetimeRange range -> datetimeRange(range.bounds(), scope, rules);
             case Filter.ValuesCount count -> {
-                LongPredicate accepts = actual -> within(count.bounds(), bound -> Long.compare(actual, bound));
+                LongPredicate accepts = actual -> count.bounds().contains(actual, Long::compare);
                 yield values -> values.isEmpty()
                         ? accepts.test(0)
                         : FieldValues.any(values, value -> accepts.test(FieldValues.count(value)));
@@ -282,32 +311,28 @@ public final class CompiledFilter {
         };
     }
 
-    private Predicate<List<JsonNode>> equalsAny(List<Object> operands) {
-        Predicate<JsonNode> test = isOneOf(operands);
+    private Predicate<List<JsonNode>> equalsAny(List<Object> operands, ValueRules rules) {
+        Predicate<JsonNode> test = isOneOf(operands, rules);
         return values -> {
-            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values);
+            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values, rules);
             if (sorted == null || operands.size() > values.getFirst().size()) {
                 return scan(values, 1, test);
             }
             meter.charge((long) CONDITION_COST * operands.size());
-            return operands.stream().anyMatch(sorted::contains);
+            return operands.stream().map(rules::operandKey).anyMatch(sorted::contains);
         };
     }
 
-    private Predicate<List<JsonNode>> range(Bounds<Double> bounds) {
-        DoublePredicate lower = number ->
-                (bounds.gt() == null || number > bounds.gt()) && (bounds.gte() == null || number >= bounds.gte());
-        DoublePredicate upper = number ->
-                (bounds.lt() == null || number < bounds.lt()) && (bounds.lte() == null || number <= bounds.lte());
-        DoublePredicate both = lower.and(upper);
-        Predicate<JsonNode> test = value -> value.isNumber() && both.test(FieldValues.toDouble(value));
+    private Predicate<List<JsonNode>> range(Bounds<Number> bounds, ValueRules rules) {
+        Predicate<JsonNode> test = value ->
+                value.isNumber() && bounds.contains(rules.number(value.numberValue()), Scalars::compareNumbers);
         return values -> {
-            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values);
-            return sorted == null ? scan(values, 1, test) : sorted.hasNumber(lower, upper);
+            SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values, rules);
+            return sorted == null ? scan(values, 1, test) : sorted.hasNumber(bounds);
         };
     }
 
-    private Predicate<List<JsonNode>> datetimeRange(Bounds<Instant> bounds, PathScope scope) {
+    private Predicate<List<JsonNode>> datetimeRange(Bounds<Instant> bounds, PathScope scope, ValueRules rules) {
         long minMicros = Math.max(
                 bounds.gt() == null ? Long.MIN_VALUE : Datetimes.toMicros(bounds.gt()) + 1,
                 bounds.gte() == null ? Long.MIN_VALUE : Datetimes.toMicros(bounds.gte()));
@@ -315,13 +340,13 @@ public final class CompiledFilter {
                 bounds.lt() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lt()) - 1,
                 bounds.lte() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lte()));
         Predicate<JsonNode> test = value -> {
-            Long micros = FieldValues.toMicros(value);
+            Long micros = rules.micros(value);
             return micros != null && micros >= minMicros && micros <= maxMicros;
         };
         return values -> {
             // Keeping the datetimes of every nested object would take several times the payload's heap.
             SortedArrays.Sorted sorted =
-                    scope.isRoot() ? Objects.requireNonNull(sortedArrays).findDatetimes(values) : null;
+                    scope.isRoot() ? Objects.requireNonNull(sortedArrays).findDatetimes(values, rules) : null;
             return sorted == null ? scan(values, 1, test) : sorted.hasDatetime(minMicros, maxMicros);
         };
     }
@@ -354,24 +379,15 @@ public final class CompiledFilter {
         return anyElement(value -> value.isString() && test.test(value.stringValue()));
     }
 
-    private static Predicate<JsonNode> isOneOf(List<Object> operands) {
-        if (operands.isEmpty()) {
-            return _ -> false;
-        }
-        Set<Object> set = new HashSet<>(operands);
-        // The set would compare a key of another type with every operand that has the same hash.
-        Class<?> type = operands.getFirst().getClass();
+    private static Predicate<JsonNode> isOneOf(List<Object> operands, ValueRules rules) {
+        // One set would compare a key with every operand of another type that has the same hash.
+        Map<Class<?>, Set<Object>> byType = Map.copyOf(operands.stream()
+                .map(rules::operandKey)
+                .collect(Collectors.groupingBy(Object::getClass, Collectors.toSet())));
         return value -> {
-            Object key = FieldValues.equalityKey(value);
-            return type.isInstance(key) && set.contains(key);
+            Object key = rules.key(value);
+            return key != null && byType.getOrDefault(key.getClass(), Set.of()).contains(key);
         };
-    }
-
-    private static <T> boolean within(Bounds<T> bounds, ToIntFunction<T> compareTo) {
-        return (bounds.gt() == null || compareTo.applyAsInt(bounds.gt()) > 0)
-                && (bounds.gte() == null || compareTo.applyAsInt(bounds.gte()) >= 0)
-                && (bounds.lt() == null || compareTo.applyAsInt(bounds.lt()) < 0)
-                && (bounds.lte() == null || compareTo.applyAsInt(bounds.lte()) <= 0);
     }
 
     private static long hash(PointId id) {

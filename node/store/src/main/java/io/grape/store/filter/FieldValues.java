@@ -1,11 +1,8 @@
 package io.grape.store.filter;
 
-import io.grape.model.Datetimes;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Interprets the values at a payload path. The evaluator and the indexes share these rules. */
@@ -55,33 +52,6 @@ public final class FieldValues {
             }
         }
         return false;
-    }
-
-    /** Returns the String, Long or Boolean that a value equals in a match condition, or null if there is none. */
-    public static @Nullable Object equalityKey(JsonNode value) {
-        if (value.isString()) {
-            return value.stringValue();
-        }
-        if (value.isBoolean()) {
-            return value.booleanValue();
-        }
-        return isLong(value) ? Long.valueOf(value.longValue()) : null;
-    }
-
-    /** Returns whether a value is a signed 64-bit integer, written without a fraction or exponent. */
-    public static boolean isLong(JsonNode value) {
-        return value.isIntegralNumber() && value.canConvertToLong();
-    }
-
-    /** Returns the nearest double to a number; never negative zero. */
-    public static double toDouble(JsonNode number) {
-        return number.numberValue().doubleValue() + 0.0;
-    }
-
-    /** Returns the microseconds since the epoch, or null if the value is not a datetime. */
-    public static @Nullable Long toMicros(JsonNode value) {
-        Instant instant = value.isString() ? Datetimes.tryParse(value.stringValue()) : null;
-        return instant == null ? null : Datetimes.toMicros(instant);
     }
 
     static long count(JsonNode value) {

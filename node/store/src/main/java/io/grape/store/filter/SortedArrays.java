@@ -1,12 +1,14 @@
 package io.grape.store.filter;
 
+import io.grape.model.Scalars;
+import io.grape.model.filter.Bounds;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -20,7 +22,9 @@ public final class SortedArrays {
     private static final int MIN_LENGTH = 32;
     private static final int SCANS_BEFORE_SORTING = 8;
 
-    private @Nullable IdentityHashMap<JsonNode, Sorted> arrays;
+    /** Two paths with different rules can lead to the same array. */
+    private @Nullable Map<ValueRules, IdentityHashMap<JsonNode, Sorted>> arrays;
+
     private int datetimeScans;
 
     /** Creates an empty instance. */
@@ -33,45 +37,48 @@ public final class SortedArrays {
 
     /** Returns the sorted form of the values at a path, or null if the caller should scan them. */
     @Nullable
-    Sorted find(List<JsonNode> values) {
+    Sorted find(List<JsonNode> values, ValueRules rules) {
         if (values.size() != 1 || !(values.getFirst() instanceof ArrayNode array) || array.size() < MIN_LENGTH) {
             return null;
         }
-        Sorted sorted = sorted(array);
+        Sorted sorted = sorted(array, rules);
         return ++sorted.uses > SCANS_BEFORE_SORTING ? sorted : null;
     }
 
     /** Like {@link #find}, for {@link Sorted#hasDatetime} only. */
     @Nullable
-    Sorted findDatetimes(List<JsonNode> values) {
-        return values.size() == 1 && ++datetimeScans > SCANS_BEFORE_SORTING ? sorted(values.getFirst()) : null;
+    Sorted findDatetimes(List<JsonNode> values, ValueRules rules) {
+        return values.size() == 1 && ++datetimeScans > SCANS_BEFORE_SORTING ? sorted(values.getFirst(), rules) : null;
     }
 
-    private Sorted sorted(JsonNode value) {
+    private Sorted sorted(JsonNode value, ValueRules rules) {
         if (arrays == null) {
-            arrays = new IdentityHashMap<>();
+            arrays = new EnumMap<>(ValueRules.class);
         }
-        return arrays.computeIfAbsent(value, Sorted::new);
+        return arrays.computeIfAbsent(rules, _ -> new IdentityHashMap<>())
+                .computeIfAbsent(value, _ -> new Sorted(value, rules));
     }
 
     /** The elements of one array, sorted on demand. */
     static final class Sorted {
         private final JsonNode array;
+        private final ValueRules rules;
         private final Map<Class<?>, Object[]> keysByType = new HashMap<>();
-        private double @Nullable [] numbers;
+        private Number @Nullable [] numbers;
         private long @Nullable [] micros;
         private int uses;
 
-        private Sorted(JsonNode array) {
+        private Sorted(JsonNode array, ValueRules rules) {
             this.array = array;
+            this.rules = rules;
         }
 
-        /** Returns whether some element has the given {@link FieldValues#equalityKey}. */
+        /** Returns whether some element has the given {@link ValueRules#key}. */
         boolean contains(Object key) {
             Object[] keys = keysByType.computeIfAbsent(
                     key.getClass(),
                     type -> array.valueStream()
-                            .map(FieldValues::equalityKey)
+                            .map(rules::key)
                             .filter(type::isInstance)
                             .sorted()
                             .distinct()
@@ -79,33 +86,33 @@ public final class SortedArrays {
             return Arrays.binarySearch(keys, key) >= 0;
         }
 
-        /** Returns whether the smallest number that passes a lower bound also passes an upper bound. */
-        boolean hasNumber(DoublePredicate lowerBound, DoublePredicate upperBound) {
+        /** Returns whether some number is within the bounds. */
+        boolean hasNumber(Bounds<Number> bounds) {
             if (numbers == null) {
                 numbers = array.valueStream()
                         .filter(JsonNode::isNumber)
-                        .mapToDouble(FieldValues::toDouble)
-                        .toArray();
-                Arrays.sort(numbers);
+                        .map(value -> rules.number(value.numberValue()))
+                        .sorted(Scalars::compareNumbers)
+                        .toArray(Number[]::new);
             }
             int low = 0;
             int high = numbers.length;
             while (low < high) {
                 int middle = (low + high) >>> 1;
-                if (lowerBound.test(numbers[middle])) {
+                if (bounds.meetsLower(numbers[middle], Scalars::compareNumbers)) {
                     high = middle;
                 } else {
                     low = middle + 1;
                 }
             }
-            return low < numbers.length && upperBound.test(numbers[low]);
+            return low < numbers.length && bounds.contains(numbers[low], Scalars::compareNumbers);
         }
 
         /** Returns whether some datetime is within inclusive bounds. */
         boolean hasDatetime(long minMicros, long maxMicros) {
             if (micros == null) {
                 micros = FieldValues.flatten(List.of(array)).stream()
-                        .map(FieldValues::toMicros)
+                        .map(rules::micros)
                         .filter(Objects::nonNull)
                         .mapToLong(Long::longValue)
                         .sorted()

@@ -3,6 +3,7 @@ package io.grape.store.index;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.IndexType;
 import io.grape.store.filter.GeoShape;
+import io.grape.store.filter.ValueRules;
 import io.grape.store.text.TextAnalyzer;
 import java.io.IOException;
 import java.util.HashSet;
@@ -38,11 +39,12 @@ final class ConditionLookup {
             case Filter.Match match -> anyOf(List.of(match.value()));
             case Filter.MatchAny any -> anyOf(any.values());
             case Filter.MatchExcept except -> except(except.values());
-            case Filter.MatchPrefix prefix when field.hasKeywords() -> terms(List.of(prefix.prefix()), true);
+            case Filter.MatchPrefix prefix
+            when field.hasKeywords() -> terms(List.of(prefix.prefix()), true).recheck(postings.flagged(Flag.RESPELLED));
             case Filter.MatchText text when type == IndexType.TEXT -> text(text);
             case Filter.Range range
             when type == IndexType.INTEGER || type == IndexType.FLOAT ->
-                Matches.exactly(postings.range(KeyRange.ofNumbers(field, range.bounds())));
+                Matches.exactly(postings.range(KeyRange.ofNumbers(range.bounds())));
             case Filter.DatetimeRange range
             when type == IndexType.DATETIME -> Matches.exactly(postings.range(KeyRange.ofDatetimes(range.bounds())));
             case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _
@@ -59,13 +61,25 @@ final class ConditionLookup {
             return Matches.exactly(new RoaringBitmap());
         }
         if (values.getFirst() instanceof String) {
+            ValueRules rules = field.type() == IndexType.UUID ? ValueRules.UUIDS : ValueRules.EXACT;
             return field.hasKeywords()
-                    ? terms(values.stream().map(String.class::cast).toList(), false)
+                    ? terms(
+                            values.stream()
+                                    .map(rules::operandKey)
+                                    .map(String.class::cast)
+                                    .toList(),
+                            false)
                     : null;
         }
-        return field.type() == (values.getFirst() instanceof Long ? IndexType.INTEGER : IndexType.BOOL)
-                ? Matches.exactly(postings.keys(
-                        values.stream().mapToLong(IndexedField::key).sorted().toArray()))
+        boolean isIndexed = values.getFirst() instanceof Boolean
+                ? field.type() == IndexType.BOOL
+                : field.type() == IndexType.INTEGER || field.type() == IndexType.FLOAT;
+        return isIndexed
+                ? Matches.exactly(postings.keys(values.stream()
+                        .map(IndexedField::number)
+                        .map(NumberKey::of)
+                        .sorted()
+                        .toArray(NumberKey[]::new)))
                 : null;
     }
 

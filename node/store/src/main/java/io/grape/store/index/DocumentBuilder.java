@@ -21,11 +21,11 @@ import java.util.function.IntConsumer;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.BytesTermAttribute;
 import org.apache.lucene.analysis.tokenattributes.PayloadAttribute;
+import org.apache.lucene.document.BinaryPoint;
 import org.apache.lucene.document.DoublePoint;
 import org.apache.lucene.document.Field;
 import org.apache.lucene.document.FieldType;
 import org.apache.lucene.document.IntPoint;
-import org.apache.lucene.document.LongPoint;
 import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.index.IndexOptions;
@@ -46,7 +46,7 @@ import tools.jackson.databind.JsonNode;
  * <tr><td>{@code row}</td><td>Row number, as a point and as a doc value</td></tr>
  * <tr><td>{@code fingerprint}</td><td>Doc value; see {@link #fingerprint}</td></tr>
  * <tr><td>{@code flags}</td><td>A term for each {@link Flag} of each field</td></tr>
- * <tr><td>One per payload index</td><td>Distinct terms, long points, or (lat, lon) double points</td></tr>
+ * <tr><td>One per payload index</td><td>Distinct terms, {@link NumberKey} points, or (lat, lon) double points</td></tr>
  * <tr><td>One per sparse column</td><td>A term per index, with the little-endian weight as its payload</td></tr>
  * </table>
  */
@@ -129,19 +129,22 @@ final class DocumentBuilder {
         Set<Object> distinct = new HashSet<>(2);
         int nulls = 0;
         boolean recheck = false;
+        boolean respelled = false;
         for (JsonNode element : elements) {
             nulls += element.isNull() ? 1 : 0;
             Object value = field.convert(element);
             if (value != null && distinct.size() <= remainingValues) {
                 distinct.add(value);
             }
+            respelled |= value instanceof String term && !term.equals(element.stringValue());
             // Conditions that use this index also apply to these values.
-            recheck |= (field.type() == IndexType.INTEGER && element.isNumber() && !FieldValues.isLong(element))
+            recheck |= (field.type() == IndexType.INTEGER && element.isNumber() && value == null)
                     || (field.type() == IndexType.UUID && element.isString() && value == null);
         }
         recheck |= distinct.size() > remainingValues
                 || !(field.type() == IndexType.TEXT ? addTokens(field, distinct) : addValues(field.name(), distinct));
         addFlag(field.name(), Flag.RECHECK, recheck);
+        addFlag(field.name(), Flag.RESPELLED, respelled);
         addFlag(field.name(), Flag.MISSING, distinct.isEmpty());
         addFlag(field.name(), Flag.EMPTY, FieldValues.isEmpty(values));
         addFlag(field.name(), Flag.NULL, FieldValues.any(values, JsonNode::isNull));
@@ -155,7 +158,9 @@ final class DocumentBuilder {
         boolean complete = true;
         for (Object value : values) {
             switch (value) {
-                case Long key -> document.add(new LongPoint(name, key));
+                case Number number
+                when NumberKey.of(number).isExact() ->
+                    document.add(new BinaryPoint(name, NumberKey.of(number).pack()));
                 case GeoPoint point -> document.add(new DoublePoint(name, point.lat(), point.lon()));
                 case String text
                 when IndexedField.isTerm(text) -> document.add(new StringField(name, text, Field.Store.NO));

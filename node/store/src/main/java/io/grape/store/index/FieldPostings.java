@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import org.apache.lucene.document.DoublePoint;
-import org.apache.lucene.document.LongPoint;
 import org.apache.lucene.index.PointValues;
 import org.apache.lucene.index.PointValues.Relation;
 import org.apache.lucene.index.PostingsEnum;
@@ -61,15 +60,14 @@ record FieldPostings(IndexView view, String name) {
     }
 
     RoaringBitmap range(KeyRange range) throws IOException {
-        return points((min, max) ->
-                relation(range.intersects(key(min), key(max)), range.min() <= key(min) && key(max) <= range.max()));
+        return points((min, max) -> relation(range.intersects(key(min), key(max)), range.contains(key(min), key(max))));
     }
 
-    RoaringBitmap keys(long[] sorted) throws IOException {
+    RoaringBitmap keys(NumberKey[] sorted) throws IOException {
         return points((min, max) -> {
             int found = Arrays.binarySearch(sorted, key(min));
             int ceiling = found < 0 ? -found - 1 : found;
-            return relation(ceiling < sorted.length && sorted[ceiling] <= key(max), key(min) == key(max));
+            return relation(ceiling < sorted.length && sorted[ceiling].isAtMost(key(max)), Arrays.equals(min, max));
         });
     }
 
@@ -82,8 +80,8 @@ record FieldPostings(IndexView view, String name) {
         });
     }
 
-    static long key(byte[] packed) {
-        return LongPoint.decodeDimension(packed, 0);
+    static NumberKey key(byte[] packed) {
+        return NumberKey.unpack(packed);
     }
 
     private static GeoPoint location(byte[] packed) {

@@ -1,6 +1,8 @@
 package io.grape.store.index;
 
 import io.grape.model.PayloadPath;
+import io.grape.model.Scalars;
+import io.grape.model.filter.Bounds;
 import io.grape.model.schema.IndexType;
 import io.grape.store.filter.PayloadReader;
 import io.grape.vectors.model.DamagedPointException;
@@ -99,7 +101,7 @@ final class FieldScan {
                 path, Objects.requireNonNull(view.schema().indexes().get(path), "the field has no index"));
     }
 
-    /** Adds the number of rows for each String, Long or Boolean to {@code counts}, and returns it. */
+    /** Adds the number of rows for each String, integer or Boolean to {@code counts}, and returns it. */
     ValueCounts countValues(ValueCounts counts) throws IOException {
         ObjLongConsumer<Object> add = (value, count) ->
                 counts.add(field.type() == IndexType.BOOL ? Boolean.valueOf(value.equals(1L)) : value, count);
@@ -115,7 +117,7 @@ final class FieldScan {
             IndexSegment.RowLookup lookup = segment.rowLookup();
             visitKeys(segment, false, _ -> true, (doc, key) -> {
                 if (rows.contains(lookup.row(doc))) {
-                    add.accept(FieldPostings.key(key), 1);
+                    add.accept(FieldPostings.key(key).number(), 1);
                 }
             });
         }
@@ -124,27 +126,30 @@ final class FieldScan {
     }
 
     List<OrderedRow> first(int limit, boolean descending, @Nullable Number start) throws IOException {
-        KeyRange range = start == null ? KeyRange.ALL : KeyRange.startingAt(field, start, descending);
+        Number from = start == null ? null : Scalars.canonical(start);
+        Bounds<Number> bounds =
+                descending ? new Bounds<>(null, null, null, from) : new Bounds<>(null, from, null, null);
+        KeyRange range = KeyRange.ofNumbers(bounds);
         TopRows top = new TopRows(view.store(), limit, descending);
         readPayloads((row, values) -> values.stream()
-                .mapToLong(IndexedField::key)
-                .filter(key -> range.intersects(key, key))
-                .forEach(key -> top.offer(row, key, _ -> true)));
-        Predicate<KeyRange> competitive = cell ->
-                range.intersects(cell.min(), cell.max()) && top.isCompetitive(descending ? cell.max() : cell.min());
+                .map(IndexedField::number)
+                .filter(value -> bounds.contains(value, Scalars::compareNumbers))
+                .forEach(value -> top.offer(row, NumberKey.of(value).rounded(), value, _ -> true)));
+        Predicate<KeyRange> competitive = cell -> range.intersects(cell.min(), cell.max())
+                && top.isCompetitive((descending ? cell.max() : cell.min()).rounded());
         // Values such as timestamps grow with the row number, so this order prunes the most.
         for (IndexSegment segment : descending ? segments().reversed() : segments()) {
             IndexSegment.RowLookup lookup = segment.rowLookup();
             visitKeys(segment, descending, competitive, (doc, packed) -> {
-                long key = FieldPostings.key(packed);
+                NumberKey key = FieldPostings.key(packed);
                 int row = competitive.test(new KeyRange(key, key)) ? lookup.row(doc) : StoreView.NO_ROW;
                 if (fromIndex.contains(row)) {
-                    top.offer(row, key, selection);
+                    top.offer(row, key.rounded(), key.number(), selection);
                 }
             });
         }
         return top.bestFirst()
-                .map(entry -> new OrderedRow(entry.row(), field.number(entry.key())))
+                .map(entry -> new OrderedRow(entry.row(), field.orderValue(entry.value())))
                 .toList();
     }
 

@@ -14,6 +14,8 @@ enum Flag {
     CONTAINS_NULL,
     /** The number of non-null values and array elements is not one. */
     NOT_SINGLE,
+    /** Some UUID is not spelled like its term, so prefix conditions must read the payload. */
+    RESPELLED,
     /** The index cannot represent some value, so conditions on this field must read the payload. */
     RECHECK;
 

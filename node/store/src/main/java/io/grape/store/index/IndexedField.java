@@ -3,24 +3,24 @@ package io.grape.store.index;
 import io.grape.codecs.FeatureVersion;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
-import io.grape.model.PointId;
+import io.grape.model.Scalars;
 import io.grape.model.TextAnalysis;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.store.filter.FieldValues;
+import io.grape.store.filter.ValueRules;
 import io.grape.store.text.TextAnalyzer;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.apache.lucene.util.NumericUtils;
 import org.apache.lucene.util.UnicodeUtil;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Maps the values of a payload field to terms (keyword, UUID, text), locations (geo) or ordered 64-bit keys (all other
+ * Maps the values of a payload field to terms (keyword, UUID, text), locations (geo) or {@link NumberKey}s (all other
  * types).
  *
  * @param name Lucene field name: a hash of the definition, so that a redefined index shares nothing with the old one
@@ -38,6 +38,10 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
         if (tokenVersion > FeatureVersion.INITIAL) {
             // Makes an upgrade rebuild the indexes whose tokens have changed.
             definition += " " + tokenVersion;
+        }
+        if (!Set.of(IndexType.KEYWORD, IndexType.TEXT, IndexType.GEO).contains(index.type())) {
+            // Release 0.2.0 had other keys for these types. Its documents must be replaced.
+            definition += " keys 2";
         }
         ByteBuffer bytes = ByteBuffer.allocate(definition.length() * Character.BYTES);
         bytes.asCharBuffer().put(definition);
@@ -74,39 +78,28 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
         return values;
     }
 
-    /** Returns a value as a String, a GeoPoint or a Long key, or null if it does not have the indexed type. */
+    /** Returns a value as a String, a GeoPoint or a canonical Number, or null if it does not have the indexed type. */
     @Nullable
     Object convert(JsonNode value) {
         return switch (type) {
             case KEYWORD, TEXT -> value.isString() ? value.stringValue() : null;
-            case UUID ->
-                value.isString() && PointId.tryParseUuid(value.stringValue()) != null ? value.stringValue() : null;
-            case INTEGER -> wholeNumber(value);
-            case FLOAT -> value.isNumber() ? NumericUtils.doubleToSortableLong(FieldValues.toDouble(value)) : null;
-            case BOOL -> value.isBoolean() ? key(value.booleanValue()) : null;
-            case DATETIME -> FieldValues.toMicros(value);
+            case UUID -> value.isString() ? ValueRules.canonicalUuid(value.stringValue()) : null;
+            case INTEGER -> value.isNumber() ? Scalars.integer(value.numberValue()) : null;
+            case FLOAT -> value.isNumber() ? Scalars.canonical(value.numberValue()) : null;
+            case BOOL -> value.isBoolean() ? number(value.booleanValue()) : null;
+            case DATETIME -> ValueRules.EXACT.micros(value);
             case GEO -> GeoPoint.from(value);
         };
     }
 
-    /** Returns the key of a Boolean or a Long. */
-    static long key(Object value) {
-        return value instanceof Boolean flag ? (flag ? 1 : 0) : (Long) value;
+    /** Returns the number under which a Boolean or a Number is indexed. */
+    static Number number(Object value) {
+        return value instanceof Boolean flag ? Long.valueOf(flag ? 1 : 0) : (Number) value;
     }
 
-    /** Returns the number that a key stands for. */
-    Number number(long key) {
-        if (type == IndexType.FLOAT) {
-            return NumericUtils.sortableLongToDouble(key);
-        }
-        return key;
-    }
-
-    private static @Nullable Long wholeNumber(JsonNode value) {
-        if (FieldValues.isLong(value)) {
-            return value.longValue();
-        }
-        double number = value.isFloatingPointNumber() ? FieldValues.toDouble(value) : Double.NaN;
-        return number == Math.rint(number) && Math.abs(number) < 0x1p63 ? (long) number : null;
+    /** Returns a number as ordered reads report it: a float index gives a Double unless that would round it. */
+    Number orderValue(Number number) {
+        Number rounded = number.doubleValue();
+        return type == IndexType.FLOAT && Scalars.compareNumbers(number, rounded) == 0 ? rounded : number;
     }
 }

@@ -69,7 +69,7 @@ public final class PayloadSearcher implements AutoCloseable {
     }
 
     /**
-     * Reports each distinct String, Long or Boolean with the number of selected rows that have it, in no specific
+     * Reports each distinct String, integer or Boolean with the number of selected rows that have it, in no specific
      * order. The schema must have a keyword, UUID, integer or bool index on the path.
      */
     public void facet(PayloadPath path, RowSelection selection, ObjLongConsumer<Object> counts) {

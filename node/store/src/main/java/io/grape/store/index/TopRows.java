@@ -1,6 +1,7 @@
 package io.grape.store.index;
 
 import io.grape.model.PointId;
+import io.grape.model.Scalars;
 import io.grape.vectors.query.StoreView;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -15,10 +16,12 @@ final class TopRows {
     private final Comparator<Entry> order;
     private final PriorityQueue<Entry> worstFirst;
 
-    record Entry(int row, long key, PointId id) {}
+    /** The value orders entries whose keys are equal because they are rounded. */
+    record Entry(int row, long key, Number value, PointId id) {}
 
     TopRows(StoreView store, int limit, boolean descending) {
-        Comparator<Entry> byKey = Comparator.comparingLong(Entry::key);
+        Comparator<Entry> byKey =
+                Comparator.comparingLong(Entry::key).thenComparing(Entry::value, Scalars::compareNumbers);
         this.store = store;
         this.limit = limit;
         this.descending = descending;
@@ -34,10 +37,15 @@ final class TopRows {
 
     /** Offers an entry. The row is tested last, because the test may have to parse its payload. */
     void offer(int row, long key, IntPredicate accepts) {
+        offer(row, key, 0L, accepts);
+    }
+
+    /** Offers an entry whose key is a rounded form of {@code value}. */
+    void offer(int row, long key, Number value, IntPredicate accepts) {
         if (!isCompetitive(key)) {
             return;
         }
-        Entry entry = new Entry(row, key, new PointId(store.idHigh(row), store.idLow(row)));
+        Entry entry = new Entry(row, key, value, new PointId(store.idHigh(row), store.idLow(row)));
         if ((worstFirst.size() < limit || order.compare(entry, worstFirst.element()) < 0) && accepts.test(row)) {
             worstFirst.add(entry);
             if (worstFirst.size() > limit) {

@@ -7,6 +7,7 @@ import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
+import io.grape.store.filter.ValueRules;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -81,16 +82,15 @@ final class HitReader {
     }
 
     /** Returns no keys if any value is neither a string nor an integer. */
-    private static List<Object> keysAt(PayloadPath path, ObjectNode payload) {
+    private List<Object> keysAt(PayloadPath path, ObjectNode payload) {
+        ValueRules rules = ValueRules.of(context.schema(), path);
         Set<Object> keys = new LinkedHashSet<>();
         for (JsonNode value : elementsAt(path, payload).toList()) {
-            if (value.isString()) {
-                keys.add(value.stringValue());
-            } else if (value.isIntegralNumber() && value.canConvertToLong()) {
-                keys.add(value.longValue());
-            } else {
+            Object key = rules.key(value);
+            if (key == null || key instanceof Boolean) {
                 return List.of();
             }
+            keys.add(key);
         }
         return List.copyOf(keys);
     }

@@ -4,6 +4,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.store.filter.FieldValues;
+import io.grape.store.filter.ValueRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +30,9 @@ final class SelectorIndex {
     // These bound the cost of a lookup, which is repeated after each change of a payload.
     private static final int MAX_PATHS = 8;
     private static final int MAX_ARRAY_LENGTH = 8;
+
+    /** Values that are equal under any rules are equal under these. */
+    private static final ValueRules RULES = ValueRules.UUIDS;
 
     private final List<PayloadPath> paths = new ArrayList<>();
     private final Map<String, NavigableSet<Integer>> byTerm = new HashMap<>();
@@ -69,7 +73,7 @@ final class SelectorIndex {
                 return List.of(all);
             }
             for (JsonNode value : FieldValues.flatten(values)) {
-                lookUp(valueTerm(pathIndex, FieldValues.equalityKey(value)), found);
+                lookUp(valueTerm(pathIndex, RULES.key(value)), found);
             }
         }
         return found;
@@ -106,7 +110,7 @@ final class SelectorIndex {
             }
             paths.add(path);
         }
-        return List.of(valueTerm(paths.indexOf(path), value));
+        return List.of(valueTerm(paths.indexOf(path), RULES.operandKey(value)));
     }
 
     private static String idTerm(PointId id) {

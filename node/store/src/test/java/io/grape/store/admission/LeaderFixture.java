@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.model.GeoPoint;
@@ -19,6 +20,8 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Update;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.request.Requests;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.testing.StateMachineFixture;
@@ -38,9 +41,8 @@ final class LeaderFixture implements AutoCloseable {
     private long sequence;
 
     LeaderFixture(Path directory) {
-        replica = new StateMachineFixture(directory, 10);
-        create(
-                "c",
+        this(
+                directory,
                 CollectionSchema.empty()
                         .withVector("s", VectorSpec.bm25())
                         .withVector("payload", VectorSpec.dense(1, Metric.DOT))
@@ -48,6 +50,18 @@ final class LeaderFixture implements AutoCloseable {
                         .withIndex(
                                 "prefixes",
                                 PayloadIndex.text(TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX))));
+    }
+
+    LeaderFixture(Path directory, CollectionSchema schema) {
+        replica = new StateMachineFixture(directory, 10);
+        create("c", schema);
+    }
+
+    ErrorCode validatePlainUpsert(float[]... vectors) {
+        Requests request = new Requests().upsert(1, sequence + 1, 0, 1, 0, false, vectors);
+        RequestView view = new RequestView();
+        view.tryWrap(request.buffer(), 0, request.length());
+        return new WriteValidator(NodeLimits.defaults(), 0, DiskSpaceMonitor.UNLIMITED).validate(view, replica.machine);
     }
 
     String create(String name, CollectionSchema schema) {

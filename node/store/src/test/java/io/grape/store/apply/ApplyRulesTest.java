@@ -6,6 +6,7 @@ import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.filter.CompiledFilter;
 import io.grape.store.filter.FieldValues;
+import io.grape.store.filter.ValueRules;
 import io.grape.store.state.StateCodec;
 import io.grape.store.testing.GoldenFiles;
 import io.grape.store.text.Bm25Embedder;
@@ -53,6 +54,7 @@ class ApplyRulesTest {
             PointDraft.class,
             CompiledFilter.class,
             FieldValues.class,
+            ValueRules.class,
             Bm25Embedder.class);
 
     private final Map<Method, List<CodeElement>> reachable = new HashMap<>();

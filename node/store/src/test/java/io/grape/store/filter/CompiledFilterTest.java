@@ -30,7 +30,7 @@ class CompiledFilterTest {
     /** Each case lists values of the field "a" that match and values that do not. A dash omits the field. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            a = 1 | 1; [2,1] | -; 1.0; "1"; true; [[1]]; 18446744073709551617
+            a = 1 | 1; 1.0; [2,1] | -; 1.5; "1"; true; [[1]]; 18446744073709551617
             a = 9007199254740993 | 9007199254740993 | 9007199254740992
             a != true | -; null; 1; false | true; [false,true]
             a in ('x', 'y') or a in () | "x"; ["z","y"] | "X"; []

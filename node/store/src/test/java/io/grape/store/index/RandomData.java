@@ -36,6 +36,8 @@ final class RandomData {
             "?",
             "a".repeat(4097) + " fox",
             new UUID(10, 11).toString(),
+            new UUID(0, 10).toString(),
+            "00000000-",
             "0000000000000000000000000000000A");
     private static final List<Long> INTEGERS =
             List.of(0L, 1L, -1L, 2L, 1L << 53, (1L << 53) + 1, Long.MIN_VALUE, Long.MAX_VALUE);
@@ -118,13 +120,13 @@ final class RandomData {
         }
         List<String> strings = several(2, () -> pick(STRINGS));
         List<Long> integers = several(3, () -> pick(INTEGERS));
-        Filter range = new Filter.Range(path, bounds(FLOATS));
+        Filter range = new Filter.Range(path, bounds(List.of(number(), number())));
         GeoPoint corner = location();
         return switch (usually(type)) {
             case KEYWORD, UUID ->
                 pick(List.of(field.in(strings), field.except(strings), field.startsWith(pick(STRINGS))));
             case INTEGER -> pick(List.of(field.in(integers), field.except(integers), range));
-            case FLOAT -> range;
+            case FLOAT -> pick(List.of(range, range, field.in(integers), field.except(integers)));
             case BOOL -> field.eq(random.nextBoolean());
             case DATETIME ->
                 new Filter.DatetimeRange(
