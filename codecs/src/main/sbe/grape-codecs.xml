@@ -556,6 +556,7 @@
             <field name="unindexedPayloads" id="8" type="int64" description="Rows not yet in the payload indexes"/>
             <data name="definition" id="11" type="varStringEncoding" description="JSON definition; empty from a data group"/>
         </group>
+        <data name="automaticIndexes" id="14" type="varStringEncoding" sinceVersion="5" description="JSON object with the paths of the automatic payload indexes by collection id; empty if there are none"/>
     </sbe:message>
     <sbe:message name="StatusReply" id="45" description="Returns the status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -810,6 +811,12 @@
     <sbe:message name="HealthReport" id="450" sinceVersion="5" description="Peer message: repeated while the sender observes health problems; needs feature version 3">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <data name="problems" id="2" type="varDataEncoding" description="Replaces the sender's previous report; see ProblemCodec"/>
+    </sbe:message>
+    <sbe:message name="AutomaticIndexReport" id="451" sinceVersion="5" description="Peer message: repeated by a leader for each collection with automatic payload indexes; needs feature version 3">
+        <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
+        <field name="groupId" id="2" type="int32" description="Group that the sender leads"/>
+        <field name="collectionId" id="3" type="int32" description="Collection id"/>
+        <data name="fields" id="4" type="varDataEncoding" description="Paths and types; see FieldListCodec"/>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" sinceVersion="3" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>

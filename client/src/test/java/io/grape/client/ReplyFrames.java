@@ -196,7 +196,7 @@ public final class ReplyFrames {
                 .definition(new String(
                         CatalogCodec.encodeDefinition(CollectionDefinition.of(id, name, 2, Metric.COSINE)),
                         StandardCharsets.UTF_8)));
-        return toFrame(buffer, encoder.limit());
+        return toFrame(buffer, encoder.automaticIndexes("").limit());
     }
 
     /** Encodes the routes of a cluster in which one node leads the metadata group and the only data group. */

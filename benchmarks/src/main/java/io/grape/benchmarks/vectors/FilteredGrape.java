@@ -43,7 +43,7 @@ final class FilteredGrape implements AutoCloseable {
     private static final long POLL_INTERVAL_NS = 10_000_000;
 
     private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
-    private final PayloadIndexer indexer = new PayloadIndexer();
+    private final PayloadIndexer indexer = new PayloadIndexer(0);
     private final FilteredWorkload workload;
     private final CollectionSchema schema;
     private final PointStore store;

@@ -18,9 +18,18 @@ import java.util.List;
  * @param points number of points
  * @param unindexedVectors number of vectors that the group leaders have yet to add to their graphs
  * @param unindexedPayloads number of rows that the group leaders have yet to add to their payload indexes
+ * @param automaticIndexes sorted paths of the payload fields that some group leader indexes because filters scanned them
  */
 public record CollectionInfo(
-        CollectionDefinition definition, long points, long unindexedVectors, long unindexedPayloads) {
+        CollectionDefinition definition,
+        long points,
+        long unindexedVectors,
+        long unindexedPayloads,
+        List<String> automaticIndexes) {
+    /** Describes a collection without automatic indexes. */
+    public CollectionInfo(CollectionDefinition definition, long points, long unindexedVectors, long unindexedPayloads) {
+        this(definition, points, unindexedVectors, unindexedPayloads, List.of());
+    }
     /** Returns the id, which the cluster never reuses and a rename does not affect. */
     public int id() {
         return definition.id();

@@ -4,7 +4,10 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -35,6 +38,29 @@ public final class CatalogCodec {
     /** Encodes schema changes as an array of objects, each with a "change" member that names its kind. */
     public static String encodeChanges(List<SchemaChange> changes) {
         return Trees.toJson(Trees.array(changes, CatalogCodec::encodeChange));
+    }
+
+    /** Encodes the paths of automatic indexes by collection id. Returns the empty string if there are none. */
+    public static String encodeAutomaticIndexes(Map<Integer, ? extends Collection<String>> pathsById) {
+        ObjectNode tree = Trees.object();
+        pathsById.forEach((id, paths) -> {
+            if (!paths.isEmpty()) {
+                tree.set(id.toString(), Trees.array(paths, Trees::scalar));
+            }
+        });
+        return tree.isEmpty() ? "" : Trees.toJson(tree);
+    }
+
+    /** Decodes the result of {@link #encodeAutomaticIndexes}, which never enters a log. */
+    public static Map<Integer, List<String>> decodeAutomaticIndexes(String json) {
+        Map<Integer, List<String>> pathsById = new HashMap<>();
+        if (!json.isEmpty()) {
+            Trees.fromJson(json)
+                    .forEachEntry((id, paths) -> pathsById.put(
+                            Integer.valueOf(id),
+                            paths.valueStream().map(JsonNode::asString).toList()));
+        }
+        return pathsById;
     }
 
     private static JsonNode encodeChange(SchemaChange change) {

@@ -26,6 +26,7 @@ final class CollectionReport {
                 () -> summary(collection)
                         .put("unindexedVectors", collection.unindexedVectors())
                         .put("unindexedPayloads", collection.unindexedPayloads())
+                        .set("automaticIndexes", Trees.array(collection.automaticIndexes(), Trees::scalar))
                         .set("aliases", Trees.array(collection.aliases(), Trees::scalar))
                         .set("schema", SchemaCodec.encode(collection.schema())),
                 () -> details(collection).stream());
@@ -50,6 +51,7 @@ final class CollectionReport {
                 .forEach(column ->
                         lines.add("  vector      " + column.name() + "=" + VectorSpecs.format(column.spec())));
         schema.indexes().forEach((path, index) -> lines.add("  index       " + path + "=" + type(index)));
+        collection.automaticIndexes().forEach(path -> lines.add("  index       " + path + " (automatic)"));
         collection.aliases().forEach(alias -> lines.add("  alias       " + alias));
         if (schema.defaultEf() != 0) {
             lines.add("  default ef  " + schema.defaultEf());

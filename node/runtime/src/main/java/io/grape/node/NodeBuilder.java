@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import io.grape.cluster.AutomaticIndexAgent;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.health.DutyCycles;
 import io.grape.cluster.health.HealthMonitor;
@@ -211,6 +212,8 @@ final class NodeBuilder {
         startBackgroundThreads(stores, storage, agents.monitoring(), node, threads);
         node.pipelines().forEach(pipeline -> pipeline.consensus().placement().setWarmCheck(isWarm));
         HealthMonitor health = healthMonitor(groups, agents, addPipelines(node, syncAgents, ingress, threads), link);
+        var indexReports = new AutomaticIndexAgent(groups, link, clock);
+        ingress.setIndexReportHandler(indexReports::onReport);
         threads.startApply();
         startQueryWorkers(node, threads, health);
         Agent counters = telemetry.createCounters(journals.all(), registry, transport, clock);
@@ -224,7 +227,7 @@ final class NodeBuilder {
                                 journals::writtenPosition,
                                 node.queries().counters(),
                                 clock)));
-        threads.startHealth(health);
+        threads.startHealth(health, indexReports);
         resources.push(() -> transferLeadership(node.pipelines()));
         resources.push(threads::prepareToStop);
         telemetry.onStarted(

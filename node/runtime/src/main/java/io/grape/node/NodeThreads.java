@@ -250,9 +250,11 @@ final class NodeThreads {
         pipelineThreads.forEach(thread -> thread.idle.disableDeepIdle());
     }
 
-    /** Starts the health thread. */
-    void startHealth(HealthMonitor health) {
-        start(health, WakeableIdleStrategy.backingOff(HealthMonitor.INTERVAL_NS, HealthMonitor.INTERVAL_NS));
+    /** Starts the health thread, which also sends the reports of automatic indexes. */
+    void startHealth(HealthMonitor health, Agent indexReports) {
+        start(
+                composite(health.roleName(), List.of(health, indexReports)),
+                WakeableIdleStrategy.backingOff(HealthMonitor.INTERVAL_NS, HealthMonitor.INTERVAL_NS));
     }
 
     /** Runs an agent on a new thread, which is named after its role. */

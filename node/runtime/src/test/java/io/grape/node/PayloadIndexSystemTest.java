@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
@@ -8,9 +9,12 @@ import io.grape.client.collection.Consistency;
 import io.grape.client.collection.QueryResult;
 import io.grape.model.Point;
 import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.FacetRequest;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
@@ -50,6 +54,48 @@ class PayloadIndexSystemTest {
             nodes.stop(3);
             nodes.start(3);
             awaitIndexedAnswer(nodes, 3);
+        }
+    }
+
+    @Test
+    void scannedFieldsAreIndexedOnEveryReplica() {
+        try (TestNodes nodes = new TestNodes(directory, CHECKPOINTS)) {
+            nodes.startAll();
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+                CollectionClient chunks = client.on(client.createCollection("chunks", 2, Metric.DOT));
+                chunks.upsert(IntStream.range(0, 1500)
+                        .mapToObj(id -> Point.of(
+                                id,
+                                new float[] {id, 1},
+                                Map.of("user", id / 5, "page", "p" + id % 300, "metadata", Map.of("source", "s" + id))))
+                        .toList());
+                for (int i = 0; i < 4; i++) {
+                    Filter user = WhereParser.parse("user = " + (10 + i));
+                    assertThat(chunks.count(user).points()).isEqualTo(5);
+                    chunks.queryGroups(QueryRequest.nearest(1f, 0f).limit(2 + i).groupBy("page"));
+                    chunks.delete(Selector.where(WhereParser.parse("metadata.source = 's" + i + "'")));
+                }
+                assertThat(chunks.describe().automaticIndexes()).containsExactly("metadata.source", "page", "user");
+                assertThat(chunks.describe().schema().indexes()).isEmpty();
+                assertThatThrownBy(() -> chunks.facet(FacetRequest.of("user")))
+                        .hasMessageContaining("needs a payload index");
+
+                // This filter reads too few payloads to cause an index.
+                QueryRequest probe = QueryRequest.nearest(1f, 0f)
+                        .where(Filter.allOf(Filter.hasId(3, 4, 5), WhereParser.parse("user = 0")));
+                for (int nodeId = 1; nodeId <= 3; nodeId++) {
+                    CollectionClient replica = chunks.onNode(nodeId).withConsistency(Consistency.LOCAL);
+                    Wait.until(
+                            "the index on node " + nodeId,
+                            () -> replica.query(probe).explain().contains("user (automatic)"));
+                }
+                chunks.compact();
+                Wait.until("indexing", () -> chunks.describe().unindexedPayloads() == 0);
+                assertThat(chunks.query(probe).explain()).contains("user (automatic)");
+                assertThat(chunks.query(probe).hits())
+                        .extracting(hit -> hit.id().number())
+                        .containsExactly(4L);
+            }
         }
     }
 

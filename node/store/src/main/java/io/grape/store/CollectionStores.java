@@ -71,7 +71,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private final IndexSettings indexSettings;
     private final IndexingBackpressure backpressure;
     private final IndexBuilder builder;
-    private final PayloadIndexer payloadIndexer = new PayloadIndexer();
+    private final PayloadIndexer payloadIndexer;
     private final Map<Path, Quarantine> quarantines = new ConcurrentHashMap<>();
     private final JoinableTask<Boolean> classLoading;
     private volatile boolean recovered;
@@ -81,7 +81,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     /**
      * @param budgetBytes off-heap limit for one collection in one group
      * @param nodeBudget off-heap limit shared by all stores
-     * @param indexSettings graph index settings
+     * @param indexSettings graph and payload index settings
      * @param workload the node's workload, used to throttle indexing
      */
     public CollectionStores(
@@ -99,6 +99,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         this.budgetBytes = budgetBytes;
         this.nodeBudget = nodeBudget;
         this.indexSettings = indexSettings;
+        this.payloadIndexer = new PayloadIndexer(indexSettings.maxAutomatic());
         // Preallocates pages for the apply thread. After shutdown, writers allocate their own.
         this.pageExecutor = new ThreadPoolExecutor(
                 0,

@@ -41,7 +41,7 @@ final class SimStores implements StoreFactory {
 
     private final boolean isMapped;
     private final NanoClock clock;
-    private final PayloadIndexer indexer = new PayloadIndexer();
+    private final PayloadIndexer indexer = new PayloadIndexer(0);
     private final List<MappedStore> opened = new ArrayList<>();
     private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::dueNs));
 

@@ -5,9 +5,12 @@ import io.grape.codecs.sbe.CollectionsReplyDecoder;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.model.json.CatalogCodec;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -24,6 +27,7 @@ public final class CollectionsGather extends Gather {
 
     private final Map<Integer, String> definitions = new TreeMap<>();
     private final Map<Integer, Counts> counts = new HashMap<>();
+    private final Map<Integer, Set<String>> automaticIndexes = new HashMap<>();
     private long revision;
     private long minRevision = Long.MAX_VALUE;
 
@@ -53,6 +57,11 @@ public final class CollectionsGather extends Gather {
                 entry.skipDefinition();
             }
         }
+        CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes()).forEach((id, paths) -> {
+            Set<String> union = new TreeSet<>(paths);
+            union.addAll(automaticIndexes.getOrDefault(id, Set.of()));
+            automaticIndexes.put(id, union);
+        });
     }
 
     @Override
@@ -70,6 +79,7 @@ public final class CollectionsGather extends Gather {
                     .unindexedPayloads(sum.unindexedPayloads())
                     .definition(definition);
         });
+        merged.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automaticIndexes));
         target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
     }
 }

@@ -17,6 +17,7 @@ import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.model.json.CatalogCodec;
 import io.grape.model.log.LogDecoder;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.ProblemCodec;
@@ -80,6 +81,13 @@ public final class ReplyDecoder {
             list.add(new CollectionInfo(
                     LogDecoder.definition(json), entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()));
         }
+        var automatic = CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes());
+        list.replaceAll(info -> new CollectionInfo(
+                info.definition(),
+                info.points(),
+                info.unindexedVectors(),
+                info.unindexedPayloads(),
+                automatic.getOrDefault(info.id(), List.of())));
         return new Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }
 

@@ -24,7 +24,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Collects the problems that this node observes and those that its peers report. Run the agent on a thread of its own.
+ * Collects the problems that this node observes and those that its peers report. Run the agent on a thread that never blocks.
  * The other methods are thread-safe and never wait for another thread.
  */
 public final class HealthMonitor implements Agent {

@@ -17,7 +17,8 @@ record CollectionSummary(
         long unindexedVectors,
         long unindexedPayloads,
         List<Vector> vectors,
-        List<Index> indexes) {
+        List<Index> indexes,
+        List<String> automaticIndexes) {
     record Vector(String name, VectorSpec.Kind kind, int dimension, Metric metric, Datatype datatype) {
         static Vector of(VectorColumn column) {
             VectorSpec spec = column.spec();
@@ -39,6 +40,7 @@ record CollectionSummary(
                         .map(entry -> new Index(
                                 entry.getKey().toString(), entry.getValue().type()))
                         .sorted(Comparator.comparing(Index::path))
-                        .toList());
+                        .toList(),
+                info.automaticIndexes());
     }
 }

@@ -330,6 +330,7 @@ components:
         unindexed_payloads: {type: integer, format: int64}
         vectors: {type: array, items: {$ref: '#/components/schemas/Vector'}}
         indexes: {type: array, items: {$ref: '#/components/schemas/Index'}}
+        automatic_indexes: {type: array, items: {type: string}, description: Paths of the fields with an automatic payload index}
     Vector:
       type: object
       properties:

@@ -45,7 +45,8 @@ export function collectionsPage(signal) {
   return [heading('Collections', total), live(signal, refresh, h('div.card', {}, list))];
 }
 
-function schema({ vectors, indexes }) {
+function schema({ vectors, indexes: explicit, automatic_indexes: automatic }) {
+  const indexes = [...explicit, ...automatic.map((path) => ({ path, type: 'automatic' }))];
   return h('div.columns', {},
     card('Vectors', vectors.length === 0 ? empty('This collection has no vectors.') : table(vectors,
       ['Name', (vector) => vectorName(vector.name)],
@@ -53,7 +54,7 @@ function schema({ vectors, indexes }) {
       ['Metric', (vector) => vector.metric],
       ['Type', (vector) => vector.datatype],
       ['Dimensions', (vector) => (vector.kind === 'sparse' ? '–' : count(vector.dimension)), 'number'])),
-    card('Payload indexes', indexes.length === 0 ? empty('None. Filters scan the payloads.') : table(indexes,
+    card('Payload indexes', indexes.length === 0 ? empty('None yet. Filters scan the payloads.') : table(indexes,
       ['Path', (index) => h('code', {}, index.path)],
       ['Type', (index) => index.type])));
 }

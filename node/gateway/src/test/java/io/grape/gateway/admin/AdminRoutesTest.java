@@ -48,6 +48,7 @@ class AdminRoutesTest {
         JsonNode summary = get("/collections/explained");
         assertThat(summary.get("points").asInt()).isEqualTo(2);
         assertThat(summary.at("/indexes/0/path").asString()).isEqualTo("year");
+        assertThat(summary.get("automatic_indexes")).hasToString("[]");
         assertThat(get("/collections").findValuesAsString("name")).contains("explained");
     }
 

@@ -362,6 +362,13 @@ public final class ConfigKeys {
                             + "at twice this size, bulk writes are throttled to below the indexing rate",
                     config -> config.index().backlogLimits().duringSearchKib()),
             new ConfigKey(
+                    "payload-index",
+                    "max-automatic",
+                    INTEGER,
+                    "Maximum number of automatic payload indexes per collection and group, up to 64; "
+                            + "0 turns them off and deletes them",
+                    config -> config.index().maxAutomatic()),
+            new ConfigKey(
                     "rebalance",
                     "automatic",
                     "true or false",

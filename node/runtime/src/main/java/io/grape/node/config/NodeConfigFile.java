@@ -336,7 +336,8 @@ public final class NodeConfigFile {
                         integer(
                                 "index",
                                 "search-unindexed-kib",
-                                defaults.backlogLimits().duringSearchKib())));
+                                defaults.backlogLimits().duringSearchKib())),
+                integer("payload-index", "max-automatic", defaults.maxAutomatic()));
     }
 
     private HttpSettings http() {

@@ -4,6 +4,7 @@ import io.grape.cluster.PeriodicTask;
 import io.grape.cluster.monitor.ClusterLoads;
 import io.grape.cluster.monitor.PeerHealthMonitor;
 import io.grape.codecs.FrameValidator;
+import io.grape.codecs.sbe.AutomaticIndexReportDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.HealthReportDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
@@ -57,6 +58,7 @@ public final class InboundAgent implements Agent {
 
     private ObjIntConsumer<DirectBuffer> problemReports = (frame, offset) -> {};
     private ObjIntConsumer<DirectBuffer> healthReports = (frame, offset) -> {};
+    private ObjIntConsumer<DirectBuffer> indexReports = (frame, offset) -> {};
     private long nowNs;
     private volatile long malformedFrames;
     private volatile long ringFullCount;
@@ -137,6 +139,10 @@ public final class InboundAgent implements Agent {
                 problemReports.accept(message, offset);
                 yield true;
             }
+            case AutomaticIndexReportDecoder.TEMPLATE_ID -> {
+                indexReports.accept(message, offset);
+                yield true;
+            }
             case ShardLoadsDecoder.TEMPLATE_ID -> {
                 loads.onReport(message, offset, nowNs);
                 yield true;
@@ -181,6 +187,11 @@ public final class InboundAgent implements Agent {
     /** Sets the receiver of {@code ReplicaHealth} frames and their offsets. Call before the agent starts. */
     public void setHealthReportHandler(ObjIntConsumer<DirectBuffer> handler) {
         healthReports = handler;
+    }
+
+    /** Sets the receiver of {@code AutomaticIndexReport} frames and their offsets. Call before the agent starts. */
+    public void setIndexReportHandler(ObjIntConsumer<DirectBuffer> handler) {
+        indexReports = handler;
     }
 
     /** Sets the receiver of {@code HealthReport} frames and their offsets. Call before the agent starts. */

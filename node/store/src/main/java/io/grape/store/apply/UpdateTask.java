@@ -135,7 +135,7 @@ final class UpdateTask implements EntryTask {
         try (PayloadSearcher searcher =
                 store.payloadIndex().searcher(store.writerView(), collection.schema(), WorkMeter.UNLIMITED)) {
             RowSelection selection = searcher.select(filter);
-            candidateRows.or(selection.candidates());
+            candidateRows.or(selection.scanCandidates());
             usedIndexes.addAll(selection.indexes());
         }
         rows = candidateRows.getIntIterator();

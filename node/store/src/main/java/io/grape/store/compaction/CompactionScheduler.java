@@ -274,6 +274,7 @@ public final class CompactionScheduler {
             job.target().setColumns(job.source().points().columns());
         }
         job.target().payloadIndex().define(collection.schema());
+        job.target().payloadIndex().adoptAutomatic(job.source().payloadIndex());
         requireSpace(
                 job.source(),
                 job.source().points().liveBytes() - job.target().points().liveBytes());

@@ -6,20 +6,28 @@ import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.graph.GraphConfig;
 
 /**
- * Graph index settings. They may differ between the nodes of a cluster.
+ * Graph and payload index settings. They may differ between the nodes of a cluster.
  *
  * @param enabled whether to build graph indexes; if false, every search is exact
  * @param minRows minimum number of rows before a collection is indexed
  * @param maxUnindexedMib maximum size of unindexed vectors, above which the leader applies backpressure to writes
  * @param builders number of indexing threads, at most {@value #MAX_BUILDERS}, or 0 for one per available processor
  * @param backlogLimits limits on deferred indexing during bulk loads
+ * @param maxAutomatic maximum number of automatic payload indexes per collection and group; 0 turns them off
  */
 public record IndexSettings(
-        boolean enabled, int minRows, int maxUnindexedMib, int builders, BacklogLimits backlogLimits) {
+        boolean enabled,
+        int minRows,
+        int maxUnindexedMib,
+        int builders,
+        BacklogLimits backlogLimits,
+        int maxAutomatic) {
     /** A graph cannot be built from fewer rows than its quantizer is trained on. */
     private static final int MIN_ROWS = GraphConfig.of(1).trainingRows();
 
     private static final int MAX_BUILDERS = 64;
+    private static final int DEFAULT_AUTOMATIC = 16;
+    private static final int MAX_AUTOMATIC = 64;
 
     /**
      * Limits how much indexing is deferred during a bulk load, per collection and group.
@@ -57,6 +65,16 @@ public record IndexSettings(
                     ErrorCode.INVALID_CONFIGURATION,
                     "index.builders must be within 0.." + MAX_BUILDERS + ", but is " + builders);
         }
+        if (maxAutomatic < 0 || maxAutomatic > MAX_AUTOMATIC) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "payload-index.max-automatic must be within 0.." + MAX_AUTOMATIC + ", but is " + maxAutomatic);
+        }
+    }
+
+    /** Creates settings with the default number of automatic payload indexes. */
+    public IndexSettings(boolean enabled, int minRows, int maxUnindexedMib, int builders, BacklogLimits backlogLimits) {
+        this(enabled, minRows, maxUnindexedMib, builders, backlogLimits, DEFAULT_AUTOMATIC);
     }
 
     /** Returns the defaults: indexing starts at 2,000 rows, allows 256 MiB of unindexed vectors and uses every processor. */

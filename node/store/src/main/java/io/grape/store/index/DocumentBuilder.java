@@ -75,7 +75,7 @@ final class DocumentBuilder {
 
     DocumentBuilder(IndexLayout layout) {
         this.layout = layout;
-        layout.fields().keySet().forEach(payloads::require);
+        layout.fields().keySet().forEach(key -> payloads.require(key.path()));
         // Lucene and the JDK supply the stemmers and the Unicode tables.
         String definition = FORMAT_VERSION + " " + Version.LATEST + " "
                 + Runtime.version().feature()

@@ -8,9 +8,9 @@ import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Combines index and id lookups into bounds on the rows that match one filter. Not thread-safe. */
@@ -20,17 +20,21 @@ final class FilterPlanner {
 
     private final IndexView view;
     private final RoaringBitmap allRows;
-    private final Set<PayloadPath> usedIndexes = new LinkedHashSet<>();
+    private final AutomaticSearcher automatic;
+    private final Set<String> usedIndexes = new TreeSet<>();
+    private final List<AutomaticSearcher.Unanswered> unanswered = new ArrayList<>();
+    private boolean usesAutomatic;
 
-    FilterPlanner(IndexView view) {
+    FilterPlanner(IndexView view, AutomaticSearcher automatic) {
+        this.automatic = automatic;
         this.view = view;
         this.allRows = view.allRows();
     }
 
     /** Returns bounds in which every certain row is live. */
     Matches plan(Filter filter) throws IOException {
-        return plan(filter, PathScope.ROOT)
-                .and(Matches.exactly(view.indexedRows()).recheck(view.staleRows()));
+        Matches matches = plan(filter, PathScope.ROOT);
+        return matches.and(usesAutomatic ? view.liveRows().tighten(automatic.liveRows()) : view.liveRows());
     }
 
     private Matches plan(Filter filter, PathScope scope) throws IOException {
@@ -54,9 +58,14 @@ final class FilterPlanner {
         return matches;
     }
 
-    /** Returns the paths of the indexes that the plan used. */
+    /** Returns the paths of the indexes that the plan used, with a suffix for automatic ones. */
     List<String> usedIndexes() {
-        return usedIndexes.stream().map(PayloadPath::toString).sorted().toList();
+        return List.copyOf(usedIndexes);
+    }
+
+    /** Returns the conditions for which the plan found no index. */
+    List<AutomaticSearcher.Unanswered> unanswered() {
+        return unanswered;
     }
 
     private Matches intersection(List<Filter> filters, PathScope scope) throws IOException {
@@ -95,12 +104,23 @@ final class FilterPlanner {
     }
 
     private Matches lookUp(Filter.OnField condition, PathScope scope) throws IOException {
-        IndexedField field = view.field(scope.resolve(condition.path()));
+        PayloadPath path = scope.resolve(condition.path());
+        if (path == null) {
+            return Matches.among(allRows);
+        }
+        IndexedField field = view.field(path);
         Matches matches = field == null ? null : new ConditionLookup(view, field).find(condition);
-        if (field != null && matches != null) {
-            usedIndexes.add(field.path());
+        if (matches != null) {
+            usedIndexes.add(path.toString());
             return matches.recheck(view.staleRows());
         }
+        matches = automatic.find(path, condition);
+        if (matches != null) {
+            usedIndexes.add(path + " (automatic)");
+            usesAutomatic = true;
+            return matches;
+        }
+        unanswered.add(new AutomaticSearcher.Unanswered(path, condition));
         return Matches.among(allRows);
     }
 }

@@ -1,28 +1,39 @@
 package io.grape.store.index;
 
-import io.grape.model.PayloadPath;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.util.BytesRef;
 
-/** The part of a schema that determines the contents of an index. Immutable. */
-record IndexLayout(Map<PayloadPath, IndexedField> fields, List<Integer> sparseColumns) {
+/** The fields and columns that a Lucene index contains. Immutable. */
+record IndexLayout(Map<FieldKey, IndexedField> fields, List<Integer> sparseColumns) {
     static final IndexLayout EMPTY = new IndexLayout(Map.of(), List.of());
 
     static IndexLayout of(CollectionSchema schema) {
-        Map<PayloadPath, IndexedField> fields = new LinkedHashMap<>();
-        schema.indexes().forEach((path, index) -> fields.put(path, IndexedField.of(path, index)));
+        Map<FieldKey, IndexedField> fields = new LinkedHashMap<>();
+        schema.indexes()
+                .forEach((path, index) -> fields.put(new FieldKey(path, index.type()), IndexedField.of(path, index)));
         return new IndexLayout(
                 fields,
                 schema.columns().stream()
                         .filter(column -> column.spec().kind() == VectorSpec.Kind.SPARSE)
                         .map(VectorColumn::id)
                         .toList());
+    }
+
+    /** Returns the layout of automatic indexes, which does not depend on the order of the keys. */
+    static IndexLayout of(Set<FieldKey> keys) {
+        Map<FieldKey, IndexedField> fields = new LinkedHashMap<>();
+        keys.stream()
+                .sorted()
+                .forEach(key -> fields.put(key, IndexedField.of(key.path(), PayloadIndex.of(key.type()))));
+        return new IndexLayout(fields, List.of());
     }
 
     /** Returns the Lucene field name of a sparse column. */
@@ -41,7 +52,7 @@ record IndexLayout(Map<PayloadPath, IndexedField> fields, List<Integer> sparseCo
 
     /** Returns the fields and columns that both layouts define in the same way. */
     IndexLayout intersect(IndexLayout other) {
-        Map<PayloadPath, IndexedField> common = new LinkedHashMap<>(fields);
+        Map<FieldKey, IndexedField> common = new LinkedHashMap<>(fields);
         common.values().retainAll(other.fields.values());
         return new IndexLayout(
                 common,

@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.util.List;
 import org.apache.lucene.index.DirectoryReader;
@@ -22,6 +23,14 @@ record IndexSnapshot(
         RoaringBitmap indexed,
         RoaringBitmap pending,
         Object cacheKey) {
+    /** Returns the I/O error that Lucene wrapped because it could not declare it. Rethrows cancellation and store errors. */
+    static IOException readFailure(RuntimeException failure) {
+        if (!(failure instanceof VectorsException) && failure.getCause() instanceof IOException cause) {
+            return cause;
+        }
+        throw failure;
+    }
+
     void release() {
         try {
             reader.decRef();

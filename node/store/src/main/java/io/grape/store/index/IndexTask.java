@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the index of one store: decides when to index, publishes snapshots and recovers from failures. The task
- * reschedules itself while the schema has anything to index. Thread-safe; only indexing and closing take the lock.
+ * Maintains one Lucene index of a store: decides when to index, publishes snapshots and recovers from failures. The task
+ * reschedules itself while the layout has anything to index. Thread-safe; only indexing and closing take the lock.
  */
 final class IndexTask implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(IndexTask.class);
@@ -82,9 +82,19 @@ final class IndexTask implements Runnable {
     void define(CollectionSchema next) {
         if (!next.equals(schema)) {
             schema = next;
-            layout = IndexLayout.of(next);
-            schedule(0);
+            define(IndexLayout.of(next));
         }
+    }
+
+    void define(IndexLayout next) {
+        layout = next;
+        schedule(0);
+    }
+
+    /** Returns whether the latest snapshot has the whole layout and no backlog. */
+    boolean isBuilt() {
+        Published latest = published;
+        return latest != null && latest.backlog() == 0 && latest.target().equals(layout);
     }
 
     /** Returns a snapshot that is not ahead of a sequence number, or null. The caller releases it. */
@@ -237,8 +247,7 @@ final class IndexTask implements Runnable {
     }
 
     private boolean isBatchDue() {
-        Published latest = published;
-        if (latest == null || latest.backlog() > 0 || !latest.target().equals(layout)) {
+        if (!isBuilt()) {
             return true;
         }
         return clock.nanoTime() - lastBatchNs >= MAX_LAG_NS

@@ -3,6 +3,7 @@ package io.grape.store.index;
 import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
@@ -58,7 +59,11 @@ final class IndexView {
     }
 
     IndexView withoutIndex() {
-        return new IndexView(store, schema, meter, null, cache);
+        return withIndex(null);
+    }
+
+    IndexView withIndex(@Nullable IndexSnapshot other) {
+        return new IndexView(store, schema, meter, other, cache);
     }
 
     List<IndexSegment> segments() {
@@ -68,10 +73,12 @@ final class IndexView {
     /** Returns the field at a path, or null unless it is indexed as the schema defines it. */
     @Nullable
     IndexedField field(@Nullable PayloadPath path) {
-        IndexedField field = snapshot == null || path == null
-                ? null
-                : snapshot.layout().fields().get(path);
-        return field != null && field.isDefinedBy(schema.indexes().get(path)) ? field : null;
+        if (snapshot == null || path == null) {
+            return null;
+        }
+        PayloadIndex index = schema.indexes().get(path);
+        IndexedField field = index == null ? null : snapshot.layout().fields().get(new FieldKey(path, index.type()));
+        return field != null && field.isDefinedBy(index) ? field : null;
     }
 
     boolean hasSparseColumn(int columnId) {
@@ -91,6 +98,11 @@ final class IndexView {
     /** Returns the current rows, all of which are live. */
     RoaringBitmap currentRows() {
         return staleRows().isEmpty() ? indexedRows() : RoaringBitmap.andNot(indexedRows(), staleRows());
+    }
+
+    /** Returns bounds on the live rows. */
+    Matches liveRows() {
+        return Matches.exactly(indexedRows()).recheck(staleRows());
     }
 
     /** Returns the stale rows, and possibly rows that are not live. */

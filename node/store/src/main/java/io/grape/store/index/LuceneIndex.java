@@ -43,6 +43,9 @@ final class LuceneIndex implements Closeable {
 
     private static final int MAX_ROWS_PER_DELETE = 1 << 16;
 
+    /** Bounds the rows that are left without a document, and that searches must read, when a batch runs out of time. */
+    static final int MAX_ROWS_PER_REPLACEMENT = 1024;
+
     /** The key of the {@link #shutdownMarker} in the user data of a commit. */
     private static final String SHUTDOWN_KEY = "clean-shutdown";
 
@@ -170,12 +173,25 @@ final class LuceneIndex implements Closeable {
         pending.or(changed);
         damaged.andNot(changed);
         // Rows without any document come first, because every search has to read them.
-        pending.or(outdated.limit(Math.max(0, maxRows - pending.getCardinality())));
-        delete(RoaringBitmap.and(pending, indexed));
         DocumentBuilder documents = new DocumentBuilder(layout);
+        int remaining = maxRows - indexPending(view, documents, maxRows, stop);
+        while (remaining > 0 && !outdated.isEmpty() && !stop.getAsBoolean()) {
+            pending.or(outdated.limit(Math.min(remaining, MAX_ROWS_PER_REPLACEMENT)));
+            remaining -= indexPending(view, documents, remaining, stop);
+        }
+        if (outdated.isEmpty()) {
+            usable = layout;
+        }
+    }
+
+    /** Deletes the documents of all pending rows, indexes up to {@code maxRows} of them and returns their number. */
+    private int indexPending(StoreView view, DocumentBuilder documents, int maxRows, BooleanSupplier stop)
+            throws IOException {
+        delete(RoaringBitmap.and(pending, indexed));
         IntIterator rows = pending.getIntIterator();
         int row = -1;
-        for (int added = 0; added < maxRows && rows.hasNext() && !stop.getAsBoolean(); ) {
+        int added = 0;
+        while (added < maxRows && rows.hasNext() && !stop.getAsBoolean()) {
             row = rows.next();
             if (view.isLive(row)) {
                 try {
@@ -189,9 +205,7 @@ final class LuceneIndex implements Closeable {
             }
         }
         pending.remove(0L, row + 1L);
-        if (outdated.isEmpty()) {
-            usable = layout;
-        }
+        return added;
     }
 
     /** Flushes the buffered documents and returns a snapshot, which the caller releases. */

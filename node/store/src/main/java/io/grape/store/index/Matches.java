@@ -25,6 +25,11 @@ record Matches(RoaringBitmap certain, RoaringBitmap possible) {
         return new Matches(RoaringBitmap.or(certain, other.certain), RoaringBitmap.or(possible, other.possible));
     }
 
+    /** Combines these bounds with other bounds on the same rows. */
+    Matches tighten(Matches other) {
+        return new Matches(RoaringBitmap.or(certain, other.certain), RoaringBitmap.and(possible, other.possible));
+    }
+
     Matches complementIn(RoaringBitmap all) {
         return new Matches(RoaringBitmap.andNot(all, possible), RoaringBitmap.andNot(all, certain));
     }

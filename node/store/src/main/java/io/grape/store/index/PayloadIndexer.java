@@ -7,6 +7,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.agrona.concurrent.NanoClock;
 
@@ -16,6 +17,7 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class PayloadIndexer implements AutoCloseable {
     private static final String DIRECTORY_NAME = "payload-index";
+    private static final String AUTOMATIC_DIRECTORY_NAME = "automatic-index";
     private static final long MAX_CACHE_BYTES = 256L << 20;
     private static final int CACHE_HEAP_DIVISOR = 16;
 
@@ -23,16 +25,18 @@ public final class PayloadIndexer implements AutoCloseable {
             new BitmapCache(Math.min(MAX_CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR));
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, CpuAffinity.unboundThreads("grape-payload-index"), new ThreadPoolExecutor.DiscardPolicy());
+    private final int maxAutomatic;
 
-    /** Creates an indexer without stores. */
-    public PayloadIndexer() {
+    /** Creates an indexer that gives each store up to {@code maxAutomatic} automatic indexes. */
+    public PayloadIndexer(int maxAutomatic) {
+        this.maxAutomatic = maxAutomatic;
         executor.setKeepAliveTime(1, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /**
-     * Returns the index of a store, without doing any I/O. Call it before the store is written.
+     * Returns the index of a store, reading only its list of automatic indexes. Call it before the store is written.
      *
      * @param onCorruption called on the indexing thread if the store's rows are corrupt; indexing then stops
      */
@@ -55,8 +59,13 @@ public final class PayloadIndexer implements AutoCloseable {
             Consumer<VectorsException> onCorruption,
             ObjLongConsumer<Runnable> scheduler,
             NanoClock clock) {
-        return new StoreIndex(
-                cache, new IndexTask(store.directory().resolve(DIRECTORY_NAME), store, onCorruption, scheduler, clock));
+        Function<String, IndexTask> newTask =
+                name -> new IndexTask(store.directory().resolve(name), store, onCorruption, scheduler, clock);
+        IndexTask explicit = newTask.apply(DIRECTORY_NAME);
+        var automatic = new AutomaticIndexes(
+                store, newTask.apply(AUTOMATIC_DIRECTORY_NAME), explicit, maxAutomatic, scheduler, clock);
+        automatic.load();
+        return new StoreIndex(cache, explicit, automatic);
     }
 
     /** Stops scheduling work. Each index is closed with its store. */

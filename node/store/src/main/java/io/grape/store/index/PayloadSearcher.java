@@ -3,7 +3,6 @@ package io.grape.store.index;
 import io.grape.model.PayloadPath;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
-import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -25,6 +24,7 @@ public final class PayloadSearcher implements AutoCloseable {
 
     private final StoreIndex owner;
     private @Nullable IndexSnapshot snapshot;
+    private @Nullable AutomaticSearcher automatic;
     private IndexView view;
 
     @FunctionalInterface
@@ -52,14 +52,15 @@ public final class PayloadSearcher implements AutoCloseable {
             return new RowSelection(view, filter, kept, changed, cached.indexes(), cacheAs(filter, cached.indexes()));
         }
         return read(() -> {
-            FilterPlanner planner = new FilterPlanner(view);
+            FilterPlanner planner = new FilterPlanner(view, automatic());
             Matches matches = planner.plan(filter);
             List<String> indexes = planner.usedIndexes();
             RoaringBitmap undecided = RoaringBitmap.andNot(matches.possible(), matches.certain());
             if (undecided.isEmpty()) {
                 cacheAs(filter, indexes).accept(matches.certain());
             }
-            return new RowSelection(view, filter, matches.certain(), undecided, indexes, cacheAs(filter, indexes));
+            return new RowSelection(view, filter, matches.certain(), undecided, indexes, cacheAs(filter, indexes))
+                    .countEvaluations(automatic().newScan(planner.unanswered()));
         });
     }
 
@@ -117,6 +118,21 @@ public final class PayloadSearcher implements AutoCloseable {
     /** Releases the index files. Selections remain valid until the store view ends. */
     @Override
     public void close() {
+        releaseSnapshot();
+        if (automatic != null) {
+            automatic.close();
+        }
+    }
+
+    /** Opens the automatic indexes on first use, because only filters need them. */
+    private AutomaticSearcher automatic() {
+        if (automatic == null) {
+            automatic = new AutomaticSearcher(owner.automatic(), view);
+        }
+        return automatic;
+    }
+
+    private void releaseSnapshot() {
         if (snapshot != null) {
             snapshot.release();
             snapshot = null;
@@ -137,7 +153,8 @@ public final class PayloadSearcher implements AutoCloseable {
         return List.of(
                 view.schema().indexes(),
                 view.schema().columns(),
-                snapshot == null ? IndexLayout.EMPTY : snapshot.layout());
+                snapshot == null ? IndexLayout.EMPTY : snapshot.layout(),
+                automatic().layout());
     }
 
     private Consumer<RoaringBitmap> cacheAs(Filter filter, List<String> indexes) {
@@ -157,11 +174,7 @@ public final class PayloadSearcher implements AutoCloseable {
         } catch (IOException ex) {
             return retryWithoutIndex(read, ex);
         } catch (RuntimeException ex) {
-            // Lucene wraps I/O errors where it cannot declare them. Cancellation and store errors must propagate.
-            if (!(ex instanceof VectorsException) && ex.getCause() instanceof IOException cause) {
-                return retryWithoutIndex(read, cause);
-            }
-            throw ex;
+            return retryWithoutIndex(read, IndexSnapshot.readFailure(ex));
         }
     }
 
@@ -170,7 +183,7 @@ public final class PayloadSearcher implements AutoCloseable {
             throw new UncheckedIOException(failure);
         }
         owner.reportDamage(snapshot, failure);
-        close();
+        releaseSnapshot();
         return read(read);
     }
 }

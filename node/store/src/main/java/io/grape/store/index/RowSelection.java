@@ -6,6 +6,7 @@ import io.grape.vectors.query.RowFilter;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -31,6 +32,7 @@ public final class RowSelection implements RowFilter {
     private RoaringBitmap undecided;
     private @Nullable CompiledFilter evaluator;
     private long estimate = -1;
+    private LongConsumer onEvaluated = _ -> {};
 
     /**
      * @param certain live rows that match
@@ -60,7 +62,14 @@ public final class RowSelection implements RowFilter {
         this.undecided = RoaringBitmap.and(source.undecided, rows);
         this.indexes = source.indexes;
         this.onResolved = _ -> {};
+        this.onEvaluated = source.onEvaluated;
         this.all = false;
+    }
+
+    /** Sets the receiver of the numbers of rows that are evaluated, and returns this selection. */
+    RowSelection countEvaluations(LongConsumer counter) {
+        onEvaluated = counter;
+        return this;
     }
 
     /** Returns whether there is no filter or restriction, so that every live row is selected. */
@@ -76,6 +85,12 @@ public final class RowSelection implements RowFilter {
     /** Returns a new superset of the matches without reading any row. It may include rows that are not live. */
     public RoaringBitmap candidates() {
         return RoaringBitmap.or(certain, undecided);
+    }
+
+    /** Returns the {@link #candidates} to a caller that evaluates all of them itself, which counts as a scan. */
+    public RoaringBitmap scanCandidates() {
+        onEvaluated.accept(undecided.getLongCardinality());
+        return candidates();
     }
 
     @Override
@@ -140,6 +155,7 @@ public final class RowSelection implements RowFilter {
         if (filter.isAll()) {
             return true;
         }
+        onEvaluated.accept(1);
         if (evaluator == null) {
             evaluator = CompiledFilter.compile(filter, view.schema());
         }

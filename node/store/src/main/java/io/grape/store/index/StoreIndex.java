@@ -5,8 +5,11 @@ import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The payload and sparse vector indexes of one store. They are derived from its rows in the background, and are
@@ -14,15 +17,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreIndex {
     /** For stores that keep no index. Its searchers read the rows. */
-    public static final StoreIndex NONE = new StoreIndex(new BitmapCache(0), null);
+    public static final StoreIndex NONE = new StoreIndex(new BitmapCache(0), null, null);
 
     private final BitmapCache cache;
     private final @Nullable IndexTask task;
+    private final @Nullable AutomaticIndexes automatic;
     private final Object cacheKey = new Object();
 
-    StoreIndex(BitmapCache cache, @Nullable IndexTask task) {
+    StoreIndex(BitmapCache cache, @Nullable IndexTask task, @Nullable AutomaticIndexes automatic) {
         this.cache = cache;
         this.task = task;
+        this.automatic = automatic;
     }
 
     /** Sets the schema whose indexes are built; nothing is built before. Does not block. Writer thread only. */
@@ -30,6 +35,47 @@ public final class StoreIndex {
         if (task != null) {
             task.define(schema);
         }
+        if (automatic != null) {
+            automatic.define(schema);
+        }
+    }
+
+    /** Returns the sorted paths of the fields that have an automatic index, which may still be incomplete. */
+    public List<String> automaticPaths() {
+        return automaticFields().stream()
+                .map(field -> field.path().toString())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the list of automatic indexes for {@link #adoptAutomatic(byte[])}, or no bytes if there are none. */
+    public byte[] encodeAutomatic() {
+        Set<FieldKey> fields = automaticFields();
+        return fields.isEmpty() ? new byte[0] : FieldListCodec.encode(fields);
+    }
+
+    /** Starts building the automatic indexes of another replica, up to this store's limit. Does no I/O. */
+    public void adoptAutomatic(byte[] encoded) {
+        try {
+            if (automatic != null) {
+                automatic.adopt(FieldListCodec.decode(encoded));
+            }
+        } catch (IOException ex) {
+            // The list is only a hint, and a later release may send another format.
+            LoggerFactory.getLogger(StoreIndex.class).debug("Automatic indexes of a peer were not adopted", ex);
+        }
+    }
+
+    /** Starts building the automatic indexes of the store that this one will replace. Does no I/O. */
+    public void adoptAutomatic(StoreIndex source) {
+        if (automatic != null) {
+            automatic.adopt(source.automaticFields());
+        }
+    }
+
+    private Set<FieldKey> automaticFields() {
+        return automatic == null ? Set.of() : automatic.fields();
     }
 
     /** Returns a searcher for a view of this index's store. The view must not move while the searcher is in use. */
@@ -40,15 +86,17 @@ public final class StoreIndex {
 
     /** Returns the approximate number of rows that await indexing, which is 0 only if the indexes are up to date. */
     public long pendingRows() {
-        return task == null ? 0 : task.pendingRows();
+        return Math.max(
+                task == null ? 0 : task.pendingRows(),
+                automatic == null ? 0 : automatic.task().pendingRows());
     }
 
-    /** Returns whether there are index files. */
+    /** Returns whether the indexes of the schema have files. */
     public boolean exists() {
         return task != null && task.exists();
     }
 
-    /** Saves the index, if any, and hard-links its files to where a store in the given directory expects them. */
+    /** Saves the indexes of the schema and hard-links their files to where a store in the given directory expects them. */
     public void linkInto(Path storeDirectory) throws IOException {
         if (task != null) {
             task.linkInto(storeDirectory);
@@ -57,16 +105,26 @@ public final class StoreIndex {
 
     /** Waits for the running batch, saves the index and closes its files. Call after the last write, before the store is closed. */
     public void close() {
-        if (task != null) {
-            task.close(true);
-        }
+        closeFiles(true);
     }
 
     /** Like {@link #close}, but for files that are about to be deleted. */
     public void discard() {
+        closeFiles(false);
+    }
+
+    private void closeFiles(boolean save) {
         if (task != null) {
-            task.close(false);
+            task.close(save);
         }
+        if (automatic != null) {
+            automatic.close(save);
+        }
+    }
+
+    @Nullable
+    AutomaticIndexes automatic() {
+        return automatic;
     }
 
     BitmapCache cache() {

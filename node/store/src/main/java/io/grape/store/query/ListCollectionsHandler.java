@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.model.json.CatalogCodec;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.catalog.CollectionDescriptor;
@@ -13,6 +14,8 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.request.ResponseSender;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Lists the collections that the caller may access, with the number of points that the group holds for each. */
@@ -54,6 +57,7 @@ final class ListCollectionsHandler implements ReadHandler {
                 .revision(catalog.revision())
                 .minRevision(catalog.revision());
         CollectionsReplyEncoder.CollectionsEncoder entries = collections.collectionsCount(all.size());
+        Map<Integer, List<String>> automatic = new TreeMap<>();
         for (CollectionDescriptor collection : all) {
             byte[] definition = collection.encodedDefinition();
             Collection local = stored.byId(collection.id());
@@ -64,7 +68,11 @@ final class ListCollectionsHandler implements ReadHandler {
                     .unindexedPayloads(
                             local == null ? 0 : local.store().payloadIndex().pendingRows())
                     .putDefinition(definition, 0, isMetadata ? definition.length : 0);
+            if (local != null) {
+                automatic.put(local.id(), local.store().payloadIndex().automaticPaths());
+            }
         }
+        collections.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automatic));
         replies.send(request.sessionId(), reply, collections.limit());
         return ErrorCode.OK;
     }

@@ -23,14 +23,27 @@ final class IndexFixture implements AutoCloseable {
     final Path indexDirectory;
     final List<Long> scheduledDelaysNs = new ArrayList<>();
     final List<VectorsException> corruptions = new ArrayList<>();
+    final Path automaticDirectory;
+    private final List<Runnable> maintenance = new ArrayList<>();
     private final PointStoreConfig config;
     PointStore store;
     IndexTask task;
+    AutomaticIndexes automatic;
     StoreIndex index;
     CollectionSchema schema;
+    int maxAutomatic;
     long nowNs;
 
+    /** The time that passes whenever the automatic indexes read the clock. */
+    long tickNs;
+
     IndexFixture(Path directory, CollectionSchema schema) {
+        this(directory, schema, 0);
+    }
+
+    IndexFixture(Path directory, CollectionSchema schema, int maxAutomatic) {
+        this.maxAutomatic = maxAutomatic;
+        this.automaticDirectory = directory.resolve("automatic");
         this.config = PointStoreConfig.of(directory.resolve("store"), List.of(SPARSE), 1L << 32);
         this.indexDirectory = directory.resolve("index");
         this.schema = schema;
@@ -42,8 +55,21 @@ final class IndexFixture implements AutoCloseable {
         store = PointStore.open(config);
         task = new IndexTask(
                 indexDirectory, store, corruptions::add, (_, delayNs) -> scheduledDelaysNs.add(delayNs), () -> nowNs);
-        index = new StoreIndex(new BitmapCache(1 << 24), task);
+        var automaticTask =
+                new IndexTask(automaticDirectory, store, corruptions::add, (_, _) -> {}, () -> nowNs += tickNs);
+        automatic = new AutomaticIndexes(
+                store, automaticTask, task, maxAutomatic, (work, _) -> maintenance.add(work), () -> nowNs);
+        automatic.load();
+        index = new StoreIndex(new BitmapCache(1 << 24), task, automatic);
         define(schema);
+    }
+
+    /** Runs one round of the background work for automatic indexes. */
+    void runAutomatic() {
+        List<Runnable> due = List.copyOf(maintenance);
+        maintenance.clear();
+        due.forEach(Runnable::run);
+        automatic.task().run();
     }
 
     void define(CollectionSchema next) {

@@ -42,16 +42,26 @@ class PayloadIndexProperty {
     private Random random;
     private RandomData data;
     private int indexedSelections;
+    private int automaticSelections;
+    private int maxAutomatic;
 
     @Test
     void indexedReadsEqualDirectEvaluation() throws IOException {
         run(Long.getLong("grape.test.seed", 0), 40, 150);
     }
 
+    @Test
+    void automaticIndexesChangeNoResult() throws IOException {
+        maxAutomatic = 64;
+        run(Long.getLong("grape.test.seed", 0), 40, 60);
+        assertThat(automaticSelections).isGreaterThan(60);
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @CsvSource({"1, 100, 40", "2, 60, 150", "3, 12, 4000"})
     void indexedReadsEqualDirectEvaluationInLongRuns(long seed, int rounds, int points) throws IOException {
+        maxAutomatic = seed == 1 ? 0 : 64;
         run(seed + Long.getLong("grape.test.seed", 0), rounds, points);
     }
 
@@ -59,12 +69,15 @@ class PayloadIndexProperty {
         random = new Random(seed);
         data = new RandomData(random);
         List<Filter> filters = new ArrayList<>(Collections.nCopies(20, Filter.all()));
-        try (IndexFixture fixture = new IndexFixture(directory, data.schema())) {
+        try (IndexFixture fixture = new IndexFixture(directory, schema(), maxAutomatic)) {
             for (int round = 0; round < rounds; round++) {
                 disturb(fixture);
                 write(fixture.store, points, round == 0 ? points : random.nextInt(points / 4));
                 for (int batches = random.nextInt(3); batches > 0; batches--) {
                     fixture.task.indexBatch(random.nextInt(points));
+                }
+                if (maxAutomatic > 0) {
+                    advanceAutomatic(fixture, points);
                 }
                 // The filters that stay are answered from the cache.
                 filters.replaceAll(filter -> random.nextInt(4) == 0 ? filter : data.filter(random.nextInt(4)));
@@ -81,9 +94,41 @@ class PayloadIndexProperty {
         assertThat(indexedSelections).isGreaterThan(3 * rounds);
     }
 
+    /** Leaves most fields to the automatic indexes, if there are any. */
+    private CollectionSchema schema() {
+        CollectionSchema full = data.schema();
+        CollectionSchema schema = IndexFixture.BASE_SCHEMA;
+        for (var index : full.indexes().entrySet()) {
+            if (maxAutomatic == 0 || schema.indexes().isEmpty() || random.nextInt(4) == 0) {
+                schema = schema.withIndex(index.getKey().toString(), index.getValue());
+            }
+        }
+        return schema;
+    }
+
+    /** The automatic indexes change and lag independently of the explicit ones. */
+    private void advanceAutomatic(IndexFixture fixture, int points) throws IOException {
+        if (fixture.automatic.fields().isEmpty() || random.nextInt(6) == 0) {
+            fixture.nowNs += AutomaticIndexes.MIN_IDLE_NS;
+            data.schema().indexes().forEach((path, index) -> {
+                IndexType type = switch (index.type()) {
+                    case TEXT, UUID -> IndexType.KEYWORD;
+                    case INTEGER -> IndexType.FLOAT;
+                    default -> index.type();
+                };
+                fixture.automatic.adopt(List.of(new FieldKey(path, type)));
+            });
+        }
+        switch (random.nextInt(4)) {
+            case 0 -> write(fixture.store, points, 5);
+            case 1 -> fixture.runAutomatic();
+            default -> fixture.automatic.task().indexBatch(random.nextInt(points));
+        }
+    }
+
     private void disturb(IndexFixture fixture) {
         switch (random.nextInt(12)) {
-            case 0 -> fixture.define(data.schema());
+            case 0 -> fixture.define(schema());
             case 1, 2, 3 -> fixture.store.checkpoint(0);
             case 4 -> {
                 if (random.nextBoolean()) {
@@ -132,6 +177,7 @@ class PayloadIndexProperty {
                 String description = context + ": " + filter;
                 RowSelection selection = indexed.select(filter);
                 indexedSelections += selection.indexes().isEmpty() ? 0 : 1;
+                automaticSelections += selection.indexes().toString().contains("automatic") ? 1 : 0;
                 assertThat(IntStream.range(0, view.rowCount()).filter(selection).toArray())
                         .as(description)
                         .isEqualTo(expected);

@@ -1,0 +1,32 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class CollectionReportTest {
+    @Test
+    void descriptionShowsAutomaticIndexes() {
+        assertThat(describe()).contains("index       metadata.source (automatic)");
+        assertThat(describe("--json")).contains("\"automaticIndexes\":[\"metadata.source\"]");
+    }
+
+    private static String describe(String... arguments) {
+        var out = new StringWriter();
+        var options = new OutputOptions();
+        CommandLine command = new CommandLine(options).setOut(new PrintWriter(out));
+        command.parseArgs(arguments);
+        CollectionReport.describe(
+                new ResultPrinter(command.getCommandSpec(), options),
+                new CollectionInfo(
+                        CollectionDefinition.of(1, "chunks", 2, Metric.DOT), 0, 0, 0, List.of("metadata.source")));
+        return out.toString();
+    }
+}

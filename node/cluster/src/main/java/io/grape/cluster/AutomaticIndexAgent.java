@@ -1,0 +1,94 @@
+package io.grape.cluster;
+
+import io.grape.codecs.FeatureVersion;
+import io.grape.codecs.sbe.AutomaticIndexReportDecoder;
+import io.grape.codecs.sbe.AutomaticIndexReportEncoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.raft.pipeline.PeerSender;
+import io.grape.store.catalog.Collection;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Makes followers build the automatic payload indexes of their leader, so that filters stay fast after a failover.
+ * Reports are repeated instead of acknowledged, which also covers new and restarted replicas.
+ *
+ * <p>One background thread runs the agent. {@link #onReport} is thread-safe.
+ */
+public final class AutomaticIndexAgent implements Agent {
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final HostedGroups groups;
+    private final PeerSender peers;
+    private final NanoClock clock;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private long lastReportNs;
+
+    /** Creates an agent that sends its reports through {@code peers}. */
+    public AutomaticIndexAgent(HostedGroups groups, PeerSender peers, NanoClock clock) {
+        this.groups = groups;
+        this.peers = peers;
+        this.clock = clock;
+        this.lastReportNs = clock.nanoTime();
+    }
+
+    @Override
+    public int doWork() {
+        if (clock.nanoTime() - lastReportNs < INTERVAL_NS
+                || groups.metadata().state().featureVersion() < FeatureVersion.RELEASE_0_3) {
+            return 0;
+        }
+        lastReportNs = clock.nanoTime();
+        for (HostedGroup group : groups.dataGroups()) {
+            if (group.status().leaderNodeId() == groups.nodeId()) {
+                group.data().catalog().all().forEach(collection -> report(group.groupId(), collection));
+            }
+        }
+        return 0;
+    }
+
+    private void report(int groupId, Collection collection) {
+        byte[] fields = collection.store().payloadIndex().encodeAutomatic();
+        if (fields.length == 0) {
+            return;
+        }
+        int length = new AutomaticIndexReportEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .sourceNodeId(groups.nodeId())
+                .groupId(groupId)
+                .collectionId(collection.id())
+                .putFields(fields, 0, fields.length)
+                .limit();
+        for (int nodeId : groups.members(groupId)) {
+            if (nodeId != groups.nodeId()) {
+                peers.send(nodeId, buffer, 0, length);
+            }
+        }
+    }
+
+    /** Adopts the indexes in a validated {@code AutomaticIndexReport} frame, if it is from the group's leader. */
+    public void onReport(DirectBuffer frame, int offset) {
+        var report = new AutomaticIndexReportDecoder().wrapAndApplyHeader(frame, offset, new MessageHeaderDecoder());
+        HostedGroup group = groups.get(report.groupId());
+        if (group == null || group.status().leaderNodeId() != report.sourceNodeId()) {
+            return;
+        }
+        Collection collection = group.state().stores().collections().byId(report.collectionId());
+        if (collection != null) {
+            byte[] fields = new byte[report.fieldsLength()];
+            report.getFields(fields, 0, fields.length);
+            collection.store().payloadIndex().adoptAutomatic(fields);
+        }
+    }
+
+    @Override
+    public String roleName() {
+        return "automatic-indexes";
+    }
+}
