@@ -93,6 +93,14 @@ class DataCompatibilityTest {
                 .isEqualTo(IntStream.range(2, POINTS)
                         .mapToObj(DataCompatibilityTest::point)
                         .toList());
+        // The stored index may have the keys of an older release.
+        QueryRequest filtered = QueryRequest.nearest(0f, 0f).where(field("n").gt(5));
+        Wait.until(
+                "the index is rebuilt",
+                () -> films.describe().unindexedPayloads() == 0
+                        && films.query(filtered).plans().stream()
+                                .allMatch(group -> group.plan().indexes().contains("n")));
+        assertThat(films.count(field("n").between(10, 109)).points()).isEqualTo(100);
         assertThat(films.count(field("n").eq(1001)).points()).isOne();
         assertThat(films.count(field("title").text("film")).points()).isEqualTo(POINTS - 1);
         assertThat(nearest(films, 50, 1)).isEqualTo(PointId.of(50));
