@@ -73,7 +73,30 @@ final class ExactScorer implements RowCollector {
         if (key <= topK.threshold()) {
             topK.offer(key, row);
         }
+        return toDistance(value);
+    }
+
+    @Override
+    @HotPath
+    public float distanceTo(int row) {
+        return vectors.has(row) ? toDistance(distance.to(vectors.address(row))) : Float.POSITIVE_INFINITY;
+    }
+
+    @HotPath
+    private float toDistance(float value) {
         return metric == Metric.COSINE ? 2 + 2 * value : value;
+    }
+
+    @Override
+    @HotPath
+    public void restart() {
+        topK.restart();
+    }
+
+    @Override
+    @HotPath
+    public boolean pollTie() {
+        return topK.pollTie();
     }
 
     @Override
@@ -147,7 +170,8 @@ final class ExactScorer implements RowCollector {
         float key = topK.threshold();
         return switch (metric) {
             case COSINE -> 2 + 2 * key;
-            case EUCLIDEAN -> key * Math.abs(key);
+            // The key is a rounded root, whose square can be below the distance of a row that ties.
+            case EUCLIDEAN -> Math.nextUp(key) * Math.abs(Math.nextUp(key));
             case DOT, MANHATTAN -> key;
         };
     }

@@ -32,6 +32,9 @@ final class GraphQuery implements AutoCloseable {
     /** Rounding error of a distance derived from a float32 cosine. */
     private static final float COSINE_TOLERANCE = 1e-6f;
 
+    /** Relative difference that rounding can cause between the graph's exact distance and the collector's. */
+    private static final float RELATIVE_TOLERANCE = 1e-5f;
+
     /** Minimum number of rows to rescore, needed to measure the estimation error. */
     private static final int MIN_RESCORED_ROWS = 8;
 
@@ -40,6 +43,9 @@ final class GraphQuery implements AutoCloseable {
 
     /** Factor by which the local density of matches may differ from the expected one. */
     private static final int DENSITY_TOLERANCE = 2;
+
+    /** Cost of following ties at full precision, in graph searches. Rounded up, because a scan cannot miss any. */
+    private static final int TIE_SEARCH_COST = 8;
 
     private static final int WIDENING_FACTOR = 4;
     private static final int BATCH_ROWS = 32;
@@ -241,27 +247,45 @@ final class GraphQuery implements AutoCloseable {
         return false;
     }
 
-    /**
-     * Rescores the candidates that may be competitive, judging by both the predicted and the observed estimation
-     * error. Then scores the rows that the graph cannot reach.
-     */
+    /** Collects the best indexed rows after a graph search, including those that the graph cannot reach. */
     @HotPath
     private void collectResults(int k, RowCollector out) {
+        int candidates = rescoreCandidates(k, out);
+        if ((hasManyCompetitiveCopies(candidates, out) || endsAmongResults(k, out)) && !collectAllTies(out)) {
+            out.restart();
+            out.collectRange(0, indexedRows);
+            return;
+        }
+        UnreachableNodes unreachable = searcher.unreachable();
+        for (int i = 0; i < unreachable.count(); i++) {
+            collectIfEligible(unreachable.row(i), out);
+        }
+    }
+
+    /**
+     * Rescores the candidates that may be competitive, judging by both the predicted and the observed estimation error.
+     * Returns the number of leading candidates that it considered.
+     */
+    @HotPath
+    private int rescoreCandidates(int k, RowCollector out) {
         UnreachableNodes unreachable = searcher.unreachable();
         int rescored = 0;
         double squaredErrorSum = 0;
+        float lastEstimate = Float.NaN;
         for (int i = 0; i < searcher.count(); i++) {
-            if (rescored >= Math.max(k, MIN_RESCORED_ROWS)) {
+            // Copies of a vector share an estimate, and are rescored together.
+            if (rescored >= Math.max(k, MIN_RESCORED_ROWS) && searcher.estimate(i) != lastEstimate) {
                 float worst = threshold(out);
                 double gap = (searcher.estimate(i) - worst) / CUTOFF_STANDARD_ERRORS;
                 if (gap * gap * rescored > squaredErrorSum && gap > searcher.error(i, worst)) {
                     if (rows.metric() != Metric.DOT) {
-                        break;
+                        return i;
                     }
                     // The error of an inner product grows with the norm, so a later row may still be competitive.
                     continue;
                 }
             }
+            lastEstimate = searcher.estimate(i);
             prefetchFrom(i, k - rescored);
             int row = searcher.row(i);
             if (!unreachable.contains(row) && isEligible(row, out)) {
@@ -271,9 +295,71 @@ final class GraphQuery implements AutoCloseable {
                 meter.charge(rows.strideBytes());
             }
         }
-        for (int i = 0; i < unreachable.count(); i++) {
-            collectIfEligible(unreachable.row(i), out);
+        return searcher.count();
+    }
+
+    @HotPath
+    private boolean hasManyCompetitiveCopies(int candidates, RowCollector out) {
+        for (int i = 0; i < candidates; i++) {
+            if (searcher.endsRunOfCopies(i) && out.distanceTo(searcher.row(i)) <= threshold(out)) {
+                return true;
+            }
         }
+        return false;
+    }
+
+    /** Returns whether more rows tie with the results than fit in the candidate list. */
+    @HotPath
+    private boolean endsAmongResults(int k, RowCollector out) {
+        // The end of a short list is among the results even without ties.
+        if (searcher.count() < 2 * k && !searcher.endsWithinTie()) {
+            return false;
+        }
+        int last = searcher.count() - 1;
+        float worst = threshold(out);
+        float margin = CUTOFF_STANDARD_ERRORS * searcher.error(last, worst) + RELATIVE_TOLERANCE * Math.abs(worst);
+        return searcher.estimate(last) <= worst + margin && out.distanceTo(searcher.row(last)) <= worst;
+    }
+
+    /**
+     * Collects the results again, following the edges of every node that is as near as the last of them. Ties are ordered
+     * by id, so searches with different limits agree only if each one sees all tied rows.
+     *
+     * @return false if a scan is cheaper, or the edges may not lead to all ties
+     */
+    @HotPath
+    private boolean collectAllTies(RowCollector out) {
+        if (searcher.hasLostNodes()) {
+            return false;
+        }
+        out.restart();
+        // Early termination depends on k, and must not decide which ties are reached.
+        for (int i = 0; i < searcher.count(); i++) {
+            searcher.visitNeighbors(searcher.row(i));
+        }
+        int expanded = 0;
+        int prefetched = 0;
+        for (int i = 0; i < searcher.visitedCount(); i++) {
+            if (!planner.isGraphCheaper((double) TIE_SEARCH_COST * effectiveEf + expanded, indexedRows, indexedRows, true)) {
+                return false;
+            }
+            if (i == prefetched) {
+                for (; prefetched < Math.min(searcher.visitedCount(), i + BATCH_ROWS); prefetched++) {
+                    prefetchSink += rows.prefetch(searcher.visitedRow(prefetched));
+                }
+            }
+            int row = searcher.visitedRow(i);
+            if (out.distanceTo(row) <= threshold(out)) {
+                if (!searcher.unreachable().contains(row) && isEligible(row, out)) {
+                    out.collect(row);
+                }
+                searcher.visitNeighbors(row);
+                expanded++;
+            }
+            scannedRows++;
+            meter.charge(rows.strideBytes());
+        }
+        return true;
     }
 
     /** Collects the unindexed rows. Returns whether some were pruned by their quantized codes. */
@@ -286,6 +372,9 @@ final class GraphQuery implements AutoCloseable {
         out.collectRange(indexedRows, unindexedScan.from());
         unindexedScan.prepare(ef, meter);
         while (unindexedScan.hasNext(threshold(out))) {
+            if (out.pollTie()) {
+                unindexedScan.onTie();
+            }
             int count = unindexedScan.nextCandidates(threshold(out));
             for (int i = 0; i < count; i++) {
                 prefetchSink += rows.prefetch(unindexedScan.candidate(i));
@@ -308,6 +397,9 @@ final class GraphQuery implements AutoCloseable {
             int count = 0;
             while (count < batch.length && matchIterator.hasNext()) {
                 batch[count++] = matchIterator.next();
+            }
+            if (out.pollTie()) {
+                searcher.onTie();
             }
             int retained = count;
             // While the codes rule nothing out, try them exponentially less often.

@@ -13,6 +13,15 @@ interface RowCollector {
     /** Scores a visible row that matches the filter, keeps it if it is competitive, and returns its distance. */
     float collect(int row);
 
+    /** Returns the distance of a graph node, visible or not, without collecting it. */
+    float distanceTo(int row);
+
+    /** Discards the collected rows, so that they can be collected again, but keeps {@link #worstDistance}. */
+    void restart();
+
+    /** Returns whether competitive rows were found to have equal scores since the last call. */
+    boolean pollTie();
+
     /** Collects the visible, matching rows from {@code from} up to {@code to}, which may exceed the row count. */
     void collectRange(int from, int to);
 

@@ -16,6 +16,7 @@ final class TopK {
     private int limit;
     private int count;
     private float initialThreshold;
+    private boolean hasTied;
 
     TopK(StoreView view) {
         this.view = view;
@@ -30,6 +31,22 @@ final class TopK {
         }
         limit = k;
         count = 0;
+        hasTied = false;
+    }
+
+    /** Removes the rows, but keeps the threshold that they set. */
+    @HotPath
+    void restart() {
+        initialThreshold = threshold();
+        count = 0;
+    }
+
+    /** Returns whether ids had to break a tie since the last call. */
+    @HotPath
+    boolean pollTie() {
+        boolean result = hasTied;
+        hasTied = false;
+        return result;
     }
 
     /** Returns the largest key that is still competitive. */
@@ -88,6 +105,7 @@ final class TopK {
         if (key != keys[index]) {
             return key > keys[index];
         }
+        hasTied = true;
         int order = Long.compareUnsigned(view.idHigh(row), view.idHigh(rows[index]));
         return order != 0 ? order > 0 : Long.compareUnsigned(view.idLow(row), view.idLow(rows[index])) > 0;
     }

@@ -22,6 +22,7 @@ final class Beam {
     private int cursor;
 
     private float nearestDroppedCopy;
+    private long nearestOverflowKey;
 
     Beam(RowSpace space) {
         this.space = space;
@@ -34,6 +35,7 @@ final class Beam {
         count = 0;
         cursor = 0;
         nearestDroppedCopy = Float.POSITIVE_INFINITY;
+        nearestOverflowKey = Long.MAX_VALUE;
         if (keys.length < capacity) {
             keys = new long[capacity];
         }
@@ -45,6 +47,7 @@ final class Beam {
         long key = (long) sortableFloatBits(Float.floatToRawIntBits(distance)) << 32
                 | (long) (Integer.MAX_VALUE - node) << 1;
         if (count == capacity && key >= keys[count - 1]) {
+            nearestOverflowKey = Math.min(nearestOverflowKey, key);
             return;
         }
         int position = positionOf(key);
@@ -62,6 +65,9 @@ final class Beam {
             }
         }
         if (position <= dropped) {
+            if (dropped == count - 1) {
+                nearestOverflowKey = keys[dropped];
+            }
             System.arraycopy(keys, position, keys, position + 1, dropped - position);
             keys[position] = key;
             count = Math.max(count, dropped + 1);
@@ -106,6 +112,22 @@ final class Beam {
     @HotPath
     float threshold() {
         return count == capacity ? distance(count - 1) : Float.POSITIVE_INFINITY;
+    }
+
+    /** Returns whether a position is the last of at least {@code length} equal distances, and may be one of many copies. */
+    @HotPath
+    boolean endsRunOfCopies(int position, int length) {
+        int first = position + 1 - length;
+        return first >= 0
+                && distance(first) == distance(position)
+                && (position + 1 == count || distance(position + 1) != distance(position))
+                && (distance(position) >= nearestDroppedCopy || space.distance(node(first), node(position)) == 0);
+    }
+
+    /** Returns whether a node that did not fit is as near as the last one. */
+    @HotPath
+    boolean endsWithinTie() {
+        return count > 0 && nearestOverflowKey >> 32 == keys[count - 1] >> 32;
     }
 
     /** Returns the smallest distance at which a copy was dropped, or infinity. */

@@ -385,7 +385,8 @@ final class BeamSearch {
     @HotPath
     private boolean pruneByEstimate() {
         int count = candidateCount;
-        candidateCount = scorer.codes().retainWithin(candidates, count, beam.threshold(), distances);
+        candidateCount = scorer.codes()
+                .retainWithin(candidates, count, beam.threshold(), QuantizedScorer.SAFE_STANDARD_ERRORS, distances);
         scoredCount += count - candidateCount;
         return candidateCount < count;
     }
@@ -427,9 +428,19 @@ final class BeamSearch {
         }
     }
 
-    /** Makes the unvisited neighbors of a node the candidates. */
     @HotPath
-    private void collectUnvisitedNeighbors(int node) {
+    int visitedCount() {
+        return visitedCount;
+    }
+
+    @HotPath
+    int visitedNode(int i) {
+        return visitedNodes[i];
+    }
+
+    /** Makes the unvisited neighbors of a node the candidates, and appends them to the visited nodes. */
+    @HotPath
+    void collectUnvisitedNeighbors(int node) {
         ensureVisitedCapacity();
         NodeFiles.readSlots(AddressSpace.ALL, linksAddress(node), slots);
         int count = 0;

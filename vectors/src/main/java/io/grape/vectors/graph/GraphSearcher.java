@@ -7,12 +7,19 @@ import java.util.Arrays;
 
 /** Reusable searcher for one graph. Not thread-safe; the caller must hold a reader pin while searching. */
 public final class GraphSearcher implements AutoCloseable {
+    /**
+     * Pruning margin for rows that may tie with the last result. They lie exactly on the threshold, and copies share one
+     * estimate, so a margin that occasionally loses a row would lose all of them.
+     */
+    public static final float TIE_STANDARD_ERRORS = 5;
+
     private final VectorGraph graph;
     private final BeamSearch search;
     private final NodeScorer scorer;
     private final int[] batch = new int[NodeLayout.MAX_DEGREE];
     private final float[] estimates = new float[NodeLayout.MAX_DEGREE + 1];
     private int indexed;
+    private float standardErrors;
     private UnreachableNodes unreachable = UnreachableNodes.NONE;
 
     public GraphSearcher(VectorGraph graph) {
@@ -56,6 +63,13 @@ public final class GraphSearcher implements AutoCloseable {
         System.arraycopy(query, 0, vector, 0, dimension);
         Arrays.fill(vector, dimension, vector.length, 0);
         scorer.prepare(graph.transform());
+        standardErrors = QuantizedScorer.SAFE_STANDARD_ERRORS;
+    }
+
+    /** Makes {@link #retainWithin} use {@link #TIE_STANDARD_ERRORS} for the rest of this query. */
+    @HotPath
+    public void onTie() {
+        standardErrors = TIE_STANDARD_ERRORS;
     }
 
     /** Returns the query, rotated and centered. */
@@ -111,7 +125,7 @@ public final class GraphSearcher implements AutoCloseable {
         for (int first = 0; first < count; first += batch.length) {
             int length = Math.min(batch.length, count - first);
             System.arraycopy(rows, first, batch, 0, length);
-            length = scorer.codes().retainWithin(batch, length, threshold, estimates);
+            length = scorer.codes().retainWithin(batch, length, threshold, standardErrors, estimates);
             System.arraycopy(batch, 0, rows, retained, length);
             retained += length;
         }
@@ -146,6 +160,45 @@ public final class GraphSearcher implements AutoCloseable {
     @HotPath
     public boolean droppedCopiesBefore(int i) {
         return search.beam().nearestDroppedCopy() < estimate(i);
+    }
+
+    /** Returns whether result {@code i} is the last of so many copies that a search, with any k, may leave some out. */
+    @HotPath
+    public boolean endsRunOfCopies(int i) {
+        return search.beam().endsRunOfCopies(i, DistanceGrowth.anchorRank(1));
+    }
+
+    /** Returns whether the search left out a row with the same estimate as its last result. */
+    @HotPath
+    public boolean endsWithinTie() {
+        return search.beam().endsWithinTie();
+    }
+
+    /**
+     * Returns whether nodes are known to have been removed, which can disconnect the copies of a vector. Unlike the
+     * consolidation's state, the surplus of growth samples survives restarts and compaction.
+     */
+    @HotPath
+    public boolean hasLostNodes() {
+        return graph.consolidation().sequence() > 0 || graph.growth().samples() > graph.nodeCount();
+    }
+
+    /** Returns the number of distinct rows that the last search and {@link #visitNeighbors} have reached. */
+    @HotPath
+    public int visitedCount() {
+        return search.visitedCount();
+    }
+
+    /** Returns visited row {@code i}. */
+    @HotPath
+    public int visitedRow(int i) {
+        return search.visitedNode(i);
+    }
+
+    /** Appends the unvisited neighbors of a row to the visited rows, without scoring them. */
+    @HotPath
+    public void visitNeighbors(int row) {
+        search.collectUnvisitedNeighbors(row);
     }
 
     /** Returns whether the results are in a cluster that does not contain the query, or are too close to rank. */

@@ -176,13 +176,14 @@ final class QuantizedScorer {
     /**
      * Filters a batch of nodes in place, removing those that are almost certainly farther than the threshold.
      *
+     * @param standardErrors margin by which an estimate may exceed the threshold
      * @param estimates scratch space
      * @return the number of nodes retained
      */
     @HotPath
-    int retainWithin(int[] candidates, int count, float threshold, float[] estimates) {
-        int scored = score(candidates, count, threshold, SAFE_STANDARD_ERRORS, estimates);
-        double margin = SAFE_STANDARD_ERRORS * SAFE_STANDARD_ERRORS * varianceFactor(threshold);
+    int retainWithin(int[] candidates, int count, float threshold, float standardErrors, float[] estimates) {
+        int scored = score(candidates, count, threshold, standardErrors, estimates);
+        double margin = (double) standardErrors * standardErrors * varianceFactor(threshold);
         int retained = 0;
         for (int i = 0; i < scored; i++) {
             double gap = estimates[i] - threshold;

@@ -156,6 +156,14 @@ public final class UnindexedScanner implements AutoCloseable {
         chunkIndex = chunks.length;
     }
 
+    /** Prunes less and scans further, because a tie can improve the results without lowering the threshold. */
+    @HotPath
+    public void onTie() {
+        graph.onTie();
+        standardErrors = GraphSearcher.TIE_STANDARD_ERRORS;
+        rowBudget = Math.max(rowBudget, PATIENCE * scannedRows);
+    }
+
     /**
      * Returns whether {@link #nextCandidates} has more rows to scan. Once started, a cluster is scanned to its end.
      *

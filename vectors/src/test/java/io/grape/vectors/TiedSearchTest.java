@@ -1,0 +1,137 @@
+package io.grape.vectors;
+
+import static io.grape.vectors.TestVectors.buffer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.SearchParameters;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Pages through rows with equal scores, whose 128-bit ids are unrelated to the order of insertion. */
+class TiedSearchTest {
+    private static final int ROWS = 8_000;
+    private static final int[] COPIES = {2, 7, 12, 15, 25, 30, 30, 45, 60, 90, 400};
+    private static final int PAGE = 7;
+
+    /** Small enough that the first pages follow the edges between ties, while later ones scan. */
+    private static final int EF = 21;
+
+    private final Random random = new Random(Long.getLong("grape.test.seed", 1));
+    private final List<String> mismatches = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"EUCLIDEAN, 4", "COSINE, 24", "DOT, 24", "MANHATTAN, 8"})
+    void pagesOverCopiesEqualTheExactRanking(Metric metric, int dimension) {
+        List<float[]> vectors = new ArrayList<>();
+        List<float[]> queries = new ArrayList<>();
+        for (int copies : COPIES) {
+            float[] vector = TestVectors.random(random, dimension);
+            vectors.addAll(Collections.nCopies(copies, vector));
+            queries.add(vector.clone());
+            queries.getLast()[0] += copies % 2 * 0.15f;
+        }
+        Stream.generate(() -> TestVectors.random(random, dimension))
+                .limit(ROWS - vectors.size())
+                .forEach(vectors::add);
+        Collections.shuffle(vectors, random);
+        checkPages(metric, vectors, queries);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COSINE, 0", "DOT, 1", "EUCLIDEAN, 1"})
+    void pagesOverDistinctVectorsWithOneScoreEqualTheExactRanking(Metric metric, float queryLength) {
+        List<float[]> vectors = new ArrayList<>();
+        for (int row = 0; row < ROWS / 4; row++) {
+            float[] corner = new float[64];
+            for (int i = 0; i < corner.length; i++) {
+                corner[i] = i == 0 || random.nextBoolean() ? 1 : -1;
+            }
+            vectors.add(corner);
+        }
+        float[] query = new float[64];
+        query[0] = queryLength;
+        checkPages(metric, vectors, List.of(query));
+    }
+
+    private void checkPages(Metric metric, List<float[]> vectors, List<float[]> queries) {
+        int dimension = vectors.getFirst().length;
+        long[] ids = random.longs(vectors.size()).toArray();
+        try (PointStore store = PointStore.open(
+                        PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, metric)), 1L << 30));
+                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                Searcher searcher = store.newSearcher()) {
+            for (int row = 0; row < ids.length; row++) {
+                store.upsert(ids[row] % 2, ids[row], 1, buffer(vectors.get(row)), 0, TestVectors.NO_PAYLOAD, 0, 0);
+            }
+            while (indexer.indexedRows() < ids.length / 2) {
+                assertThat(indexer.buildWork(100)).isPositive();
+            }
+            indexer.expectSearches();
+            IntStream.range(0, 40).forEach(_ -> indexer.quantizeUnindexedRows());
+            checkFilters("backlog", searcher, queries, ids.length);
+            GraphSearchTest.drain(indexer);
+            checkFilters("indexed", searcher, queries, ids.length);
+            for (int row = 0; row < ids.length; row += 3) {
+                store.remove(ids[row] % 2, ids[row]);
+            }
+            checkFilters("deleted", searcher, queries, ids.length);
+            GraphSearchTest.drain(indexer);
+            checkFilters("repaired", searcher, queries, ids.length);
+        }
+        assertThat(mismatches).isEmpty();
+    }
+
+    private void checkFilters(String state, Searcher searcher, List<float[]> queries, int rows) {
+        for (double selectivity : new double[] {1, 0.9, 0.25}) {
+            RowFilter matches = RowFilter.of(RoaringBitmap.bitmapOf(IntStream.range(0, rows)
+                    .filter(_ -> random.nextDouble() < selectivity)
+                    .toArray()));
+            SearchParameters parameters = new SearchParameters().ef(EF).filter(selectivity == 1 ? null : matches);
+            for (float[] query : queries) {
+                String label = state + ", selectivity " + selectivity + ", query " + queries.indexOf(query);
+                checkQuery(label, searcher, query, parameters);
+            }
+        }
+    }
+
+    /** Compares the pages up to the end of the first tie, after which an approximate search may miss rows. */
+    private void checkQuery(String label, Searcher searcher, float[] query, SearchParameters parameters) {
+        int count = searcher.search(buffer(query), 0, 14 * PAGE, parameters.exact(true));
+        int end = 1;
+        while (end < PAGE && searcher.score(end) != searcher.score(end - 1)) {
+            end++;
+        }
+        if (end == PAGE) {
+            return;
+        }
+        while (end < count && searcher.score(end) == searcher.score(end - 1)) {
+            end++;
+        }
+        long[] expected = IntStream.range(0, end).mapToLong(searcher::idLow).toArray();
+        for (int rank = 0; rank < end; rank++) {
+            if (rank % PAGE == 0) {
+                searcher.search(buffer(query), 0, rank + PAGE, parameters.exact(false));
+            }
+            if (searcher.idLow(rank) != expected[rank]) {
+                mismatches.add("%s: rank %d of %d by %s".formatted(label, rank, end, searcher.strategy()));
+                return;
+            }
+        }
+    }
+}
