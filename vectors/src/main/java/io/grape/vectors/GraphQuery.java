@@ -340,7 +340,8 @@ final class GraphQuery implements AutoCloseable {
         int expanded = 0;
         int prefetched = 0;
         for (int i = 0; i < searcher.visitedCount(); i++) {
-            if (!planner.isGraphCheaper((double) TIE_SEARCH_COST * effectiveEf + expanded, indexedRows, indexedRows, true)) {
+            if (!planner.isGraphCheaper(
+                    (double) TIE_SEARCH_COST * effectiveEf + expanded, indexedRows, indexedRows, true)) {
                 return false;
             }
             if (i == prefetched) {

@@ -25,6 +25,8 @@ public sealed interface Stage {
      * @param seed determines the order of a sample
      * @param groupBy path of the keys to return with each hit, or null
      * @param statistics the sum of all groups' statistics, or null
+     * @param grouping replaces the request's limit with a limit per key, or null; needs {@code groupBy} and feature
+     *     version 3. If it lists no keys, only the best hit of each returned key is guaranteed, unless the plan is exact.
      */
     record Points(
             QueryRequest request,
@@ -32,28 +34,29 @@ public sealed interface Stage {
             @Nullable PointId from,
             long seed,
             @Nullable PayloadPath groupBy,
-            StageResult.@Nullable Statistics statistics)
+            StageResult.@Nullable Statistics statistics,
+            @Nullable Grouping grouping)
             implements Stage {
         /** Ranks all points. */
         public static Points of(QueryRequest request) {
-            return new Points(request, List.of(), null, 0, null, null);
+            return new Points(request, List.of(), null, 0, null, null, null);
         }
 
         /** Ranks only the given points. */
         public static Points among(List<PointId> ids, QueryRequest request) {
             Map<PointId, Float> scores = new LinkedHashMap<>();
             ids.forEach(id -> scores.put(id, 0f));
-            return new Points(request, List.of(scores), null, 0, null, null);
+            return new Points(request, List.of(scores), null, 0, null, null, null);
         }
 
         /** Returns a copy that reads up to {@code limit} points from the given id on. */
         public Points page(@Nullable PointId first, int limit) {
-            return new Points(request.limit(limit), prefetched, first, seed, groupBy, statistics);
+            return new Points(request.limit(limit), prefetched, first, seed, groupBy, statistics, grouping);
         }
 
         /** Returns a copy with the statistics of the whole collection. */
         public Points statistics(StageResult.Statistics total) {
-            return new Points(request, prefetched, from, seed, groupBy, total);
+            return new Points(request, prefetched, from, seed, groupBy, total, grouping);
         }
     }
 

@@ -81,6 +81,12 @@ public final class StageCodec {
         if (stage.groupBy() != null) {
             node.put("group_by", stage.groupBy().toString());
         }
+        Grouping grouping = stage.grouping();
+        if (grouping != null) {
+            ObjectNode member =
+                    node.putObject("grouping").put("limit", grouping.limit()).put("size", grouping.size());
+            grouping.keys().forEach(key -> member.withArrayProperty("keys").add(Payloads.value(key)));
+        }
         if (stage.statistics() != null) {
             node.set("statistics", StageResultCodec.encodeStatistics(stage.statistics()));
         }
@@ -114,7 +120,8 @@ public final class StageCodec {
                                 : null,
                         node.hasNonNull("statistics")
                                 ? StageResultCodec.decodeStatistics(node.get("statistics"))
-                                : null);
+                                : null,
+                        node.hasNonNull("grouping") ? decodeGrouping(node.get("grouping")) : null);
             case "count" ->
                 new Stage.Count(node.hasNonNull("filter") ? FilterCodec.decode(node.get("filter")) : Filter.all());
             case "indexed_points" ->
@@ -127,6 +134,13 @@ public final class StageCodec {
                 throw ModelException.malformed(
                         "stage is " + Checks.quote(kind) + ", but must be points, count, indexed_points or facet");
         };
+    }
+
+    private static Grouping decodeGrouping(JsonNode node) {
+        return new Grouping(
+                node.required("limit").intValue(),
+                node.required("size").intValue(),
+                node.path("keys").valueStream().map(StageResultCodec::decodeKey).toList());
     }
 
     private static Map<PointId, Float> decodeScores(JsonNode node) {

@@ -43,11 +43,14 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
+import io.grape.store.config.IndexSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -57,6 +60,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Runs every kind of read on one group and on three, against scores computed by hand and against each other. */
@@ -68,6 +72,8 @@ class QuerySystemTest {
             .withVector("words", VectorSpec.bm25())
             .withIndex("n", IndexType.INTEGER)
             .withIndex("tags", IndexType.KEYWORD);
+    private static final int CHUNKS = 1_900;
+    private static final List<String> GROUP_FIELDS = List.of("spread", "runs", "few", "skewed");
     private static final Vector X = Vector.dense(1, 0);
     private static final Vector Y = Vector.dense(0, 1);
     private static final List<EmbeddedGrape> NODES = new ArrayList<>();
@@ -86,7 +92,7 @@ class QuerySystemTest {
                     base.aeron(),
                     base.limits(),
                     new GroupSettings(64, groups),
-                    base.index(),
+                    withoutAutomaticIndexes(base.index()),
                     base.operation());
             NODES.add(EmbeddedGrape.start(config, client -> client.requestTimeout(Duration.ofSeconds(60))));
             GrapeClient client = NODES.getLast().client();
@@ -102,6 +108,15 @@ class QuerySystemTest {
                             point(3, 0, 3, "blue dog", "{'n':20,'tags':'c'}"),
                             point(4, 1, -1, "red cat", "{'tags':1.5}"),
                             Point.of(5)));
+            CollectionSchema chunks = SCHEMA;
+            for (String field : GROUP_FIELDS) {
+                chunks = chunks.withIndex(
+                        "indexed." + field, field.equals("skewed") ? IndexType.KEYWORD : IndexType.INTEGER);
+            }
+            client.on(client.createCollection("chunks", chunks))
+                    .upsert(IntStream.range(0, CHUNKS)
+                            .mapToObj(QuerySystemTest::chunk)
+                            .toList());
             SplittableRandom random = new SplittableRandom(7);
             client.on(client.createCollection("tied", SCHEMA))
                     .upsert(IntStream.range(0, 300)
@@ -114,6 +129,11 @@ class QuerySystemTest {
                                             + random.nextInt(30) + "]}"))
                             .toList());
         }
+    }
+
+    private static IndexSettings withoutAutomaticIndexes(IndexSettings index) {
+        return new IndexSettings(
+                index.enabled(), index.minRows(), index.maxUnindexedMib(), index.builders(), index.backlogLimits(), 0);
     }
 
     @AfterAll
@@ -348,6 +368,154 @@ class QuerySystemTest {
                             "tied",
                             points -> points.query(dense.where(key).limit(3)).hits()));
         });
+    }
+
+    @Test
+    void fusionTreatsASmallerDistanceAsBetter() {
+        QueryRequest line = nearest(2.5f).using("line");
+        for (QueryRequest input :
+                List.of(line, line.prefetch(nearest(X)), QueryRequest.dbsf(line), QueryRequest.rrf(line))) {
+            assertThat(hits(QueryRequest.dbsf(input, input, nearest(Y))))
+                    .extracting(Hit::id)
+                    .isEqualTo(PointId.list(3, 2, 1, 4));
+        }
+        assertThat(hits(QueryRequest.dbsf(line).scoreThreshold(0.5f)))
+                .extracting(Hit::id)
+                .isEqualTo(PointId.list(3, 2));
+    }
+
+    @Test
+    void pagesOverTiedScoresReturnEachPointOnce() {
+        QueryRequest dense = nearest(1).using("line").limit(60);
+        QueryRequest text = QueryRequest.text("w1").using("words").limit(60);
+        for (QueryRequest query : List.of(
+                dense, text, nearest(1).using("rows"), QueryRequest.rrf(dense, text), QueryRequest.dbsf(dense, text))) {
+            List<Hit> paged = IntStream.range(0, 5)
+                    .mapToObj(page -> query.offset(9 * page).limit(9))
+                    .flatMap(page -> read("tied", points -> points.query(page).hits()).stream())
+                    .toList();
+            assertThat(paged)
+                    .hasSize(45)
+                    .isEqualTo(
+                            read("tied", points -> points.query(query.limit(45)).hits()));
+        }
+    }
+
+    /** Each field exists with and without an index. Neighbours share a key in all but "spread". */
+    private static Point chunk(int id) {
+        String skewed = id < CHUNKS - 40 ? "'big'" : id % 5 == 0 ? "['s1',0.5]" : "['s" + id % 7 + "'," + id % 3 + "]";
+        String fields =
+                "{'spread':%d,'runs':%d,'few':%d,'skewed':%s}".formatted(id % 700, id / 300, id / (CHUNKS - 1), skewed);
+        return point(
+                id,
+                id % 2,
+                id,
+                "w" + id % 3,
+                "{'n':%d,'m':%d,'plain':%s,'indexed':%s}".formatted(id, id % 4, fields, fields));
+    }
+
+    /** Groups a complete ranking, as lines of a key and its ids. */
+    private static List<String> expectedGroups(List<Hit> ranking, String field, int limit, int size) {
+        Map<String, List<PointId>> groups = new LinkedHashMap<>();
+        for (Hit hit : ranking) {
+            JsonNode value = hit.payload().path("plain").path(field);
+            List<JsonNode> keys = value.isArray() ? value.valueStream().toList() : List.of(value);
+            if (keys.stream().noneMatch(JsonNode::isFloatingPointNumber)) {
+                keys.forEach(key -> groups.computeIfAbsent(key.asString(), _ -> new ArrayList<>())
+                        .add(hit.id()));
+            }
+        }
+        return groups.entrySet().stream()
+                .limit(limit)
+                .map(group ->
+                        group.getKey() + group.getValue().stream().limit(size).toList())
+                .toList();
+    }
+
+    private static void assertGroups(QueryRequest query, List<Hit> ranking) {
+        for (String field : GROUP_FIELDS) {
+            for (String path : List.of("plain." + field, "indexed." + field)) {
+                List<HitGroup> groups = read(
+                        "chunks", points -> points.queryGroups(query.limit(6).groupBy(path)));
+                assertThat(groups)
+                        .as("%s of %s", path, query)
+                        .map(group -> group.key().toString()
+                                + group.hits().stream().map(Hit::id).toList())
+                        .isEqualTo(expectedGroups(ranking, field, 6, 3));
+            }
+        }
+    }
+
+    private static List<Hit> allChunks(QueryRequest query) {
+        return NODES.getFirst().client().on("chunks").query(query.limit(CHUNKS)).hits();
+    }
+
+    @Test
+    void groupsEqualThoseOfTheCompleteRanking() {
+        QueryRequest line = nearest(290).using("line");
+        for (QueryRequest query : List.of(
+                line,
+                line.where(field("m").gt(0)),
+                line.scoreThreshold(1300f),
+                nearest(0, -1),
+                nearest(term(1, -1)).using("terms"),
+                QueryRequest.of(Query.OrderBy.asc("n")),
+                QueryRequest.of(new Query.IdOrder()))) {
+            assertGroups(query, allChunks(query));
+        }
+        assertThat(NODES.getLast()
+                        .client()
+                        .on("chunks")
+                        .queryGroups(QueryRequest.sample().groupBy("plain.few")))
+                .extracting(group -> group.hits().size())
+                .containsExactlyInAnyOrder(3, 1);
+    }
+
+    @Test
+    void groupsAreFoundAndFilledBeyondTheLimitsOfPrefetches() {
+        QueryRequest line = nearest(-1).using("line").limit(2);
+        List<Hit> ranking = allChunks(line);
+        for (QueryRequest query : List.of(
+                line.prefetch(line),
+                QueryRequest.rrf(line, nearest(0, -1).limit(1)),
+                QueryRequest.dbsf(QueryRequest.rrf(line)))) {
+            assertGroups(query, ranking);
+        }
+        assertGroups(QueryRequest.rrf(line).scoreThreshold(0.3f), ranking.subList(0, 2));
+    }
+
+    @Test
+    void groupedQueryWithoutAnIndexMakesAtMostTwoPassesOverThePayloads() {
+        // This query scores no vectors, so every row that it reads is a payload.
+        QueryRequest byId = QueryRequest.of(new Query.IdOrder()).limit(6);
+        for (EmbeddedGrape node : NODES) {
+            for (String field : GROUP_FIELDS) {
+                // The first hits and the returned hits are read besides the passes, in each of up to three groups.
+                int hitReads = 3 * 3 * 6 * 3;
+                assertThat(rowsRead(node, byId.groupBy("plain." + field)))
+                        .as(field)
+                        .isBetween(CHUNKS / 2L, 2L * CHUNKS + hitReads);
+            }
+            assertThat(rowsRead(node, byId.limit(100).groupBy("plain.spread"))).isLessThan(2L * CHUNKS);
+            Wait.until("the index is used", () -> rowsRead(node, byId.groupBy("indexed.spread")) < CHUNKS / 10);
+        }
+    }
+
+    private static long rowsRead(EmbeddedGrape node, GroupsRequest request) {
+        long before = rowsRead(node);
+        node.client().on("chunks").queryGroups(request);
+        return rowsRead(node) - before;
+    }
+
+    private static long rowsRead(EmbeddedGrape node) {
+        return node.node()
+                .statusPages()
+                .get("/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("grape_rows_read_total "))
+                .mapToLong(line -> (long) Double.parseDouble(line.split(" ")[1]))
+                .sum();
     }
 
     @Test

@@ -169,6 +169,12 @@ public final class QueryCall implements StageTransport {
     }
 
     @Override
+    public boolean allowsGrouping() {
+        // Both were added by the same feature version.
+        return router.allowsCompactMessages();
+    }
+
+    @Override
     public void onRetained(List<StageHit> hits) {
         if (heapListener != null) {
             TreeSize payloads = new TreeSize();

@@ -80,7 +80,7 @@ public final class Coordinator {
     public List<HitGroup> groups(GroupsRequest request) {
         QueryRequest query =
                 InputResolver.resolve(transport, List.of(request.query())).getFirst();
-        Map<Object, Map<PointId, StageHit>> hitsByKey = new HitGrouper(evaluator, request).group(query);
+        Map<Object, Map<PointId, StageHit>> hitsByKey = new HitGrouper(evaluator, request, query).group();
         // A point with several keys was read once, but is returned once per key.
         Set<PointId> seen = new HashSet<>();
         for (Map<PointId, StageHit> hits : hitsByKey.values()) {

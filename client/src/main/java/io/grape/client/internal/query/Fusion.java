@@ -20,8 +20,9 @@ final class Fusion {
         Map<PointId, StageHit> fused = new HashMap<>();
         for (int input = 0; input < inputs.size(); input++) {
             List<StageHit> hits = inputs.get(input).hits();
-            IntToDoubleFunction scores =
-                    request.query() instanceof Query.Rrf rrf ? reciprocalRanks(rrf, input) : standardised(hits);
+            IntToDoubleFunction scores = request.query() instanceof Query.Rrf rrf
+                    ? reciprocalRanks(rrf, input)
+                    : standardised(inputs.get(input));
             // An ordered prefetch lists a point once per value.
             Set<PointId> seen = new HashSet<>();
             for (int rank = 0; rank < hits.size(); rank++) {
@@ -46,13 +47,15 @@ final class Fusion {
         return rank -> weight <= 0 ? 0 : 1 / (rrf.k() - 1 + (rank + 1) / weight);
     }
 
-    /** Maps three standard deviations on each side of the mean to the range from 0 to 1. */
-    private static IntToDoubleFunction standardised(List<StageHit> hits) {
+    /** Maps three standard deviations on each side of the mean to the range from 0 to 1, where 1 is best. */
+    private static IntToDoubleFunction standardised(RankedHits input) {
+        List<StageHit> hits = input.hits();
+        int direction = Ranking.isAscending(input.metric()) ? -1 : 1;
         double mean = hits.stream().mapToDouble(StageHit::score).average().orElse(0);
         double squares = hits.stream()
                 .mapToDouble(hit -> Math.pow(hit.score() - mean, 2))
                 .sum();
         double deviation = Math.sqrt(squares / (hits.size() - 1));
-        return rank -> deviation > 0 ? 0.5 + (hits.get(rank).score() - mean) / (6 * deviation) : 0.5;
+        return rank -> deviation > 0 ? 0.5 + direction * (hits.get(rank).score() - mean) / (6 * deviation) : 0.5;
     }
 }

@@ -1,129 +1,221 @@
 package io.grape.client.internal.query;
 
 import io.grape.codecs.MessageLimits;
+import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.GroupsRequest;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.Metric;
+import io.grape.model.stage.Grouping;
+import io.grape.model.stage.Ranking;
+import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StagePlan;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Groups the hits of one query by a payload field.
+ * Groups the hits of one query by a payload field. Used once, by one thread.
  *
- * <p>It first repeats the query, excluding the keys found so far, until there are enough keys. It then runs one query
- * for each key that may have more hits. A filter would change the scores of a query with prefetches or MMR, so such
- * a query is run once and its hits are grouped as they are.
+ * <p>It runs the query, finds more keys if there are too few, and fills the keys that may have more hits. Each of the
+ * last two steps is one stage with a {@link Grouping}. With prefetches, or nodes of release 0.2, they instead repeat the
+ * query with a filter on the keys.
  */
 final class HitGrouper {
-    private static final int MAX_DISCOVERY_HITS = 1024;
+    /** Limit of a query without prefetches, and the limit up to which repetitions widen a prefetch. */
+    private static final int MAX_ROUND_HITS = 1024;
+
+    /** No filter excludes values that are not valid keys, so prefetches could otherwise return the whole collection. */
+    private static final int MAX_ROUNDS_WITHOUT_KEYS = 8;
 
     private final QueryEvaluator evaluator;
-    private final GroupsRequest request;
-    private final Map<Object, Map<PointId, StageHit>> hitsByKey = new LinkedHashMap<>();
+    private final PayloadPath path;
+    private final QueryRequest query;
+    private Grouping grouping;
+    private Metric metric = Metric.DOT;
 
-    HitGrouper(QueryEvaluator evaluator, GroupsRequest request) {
+    /** The hits selected so far, best first. */
+    private List<StageHit> best = new ArrayList<>();
+
+    /** Creates a grouper for {@code query}, which is the request's query with its inputs resolved. */
+    HitGrouper(QueryEvaluator evaluator, GroupsRequest request, QueryRequest query) {
         this.evaluator = evaluator;
-        this.request = request;
+        this.path = request.groupBy();
+        this.query = query;
+        this.grouping = new Grouping(query.limit(), request.groupSize(), List.of());
     }
 
-    /** Returns the hits per key, best first, for the request's query with its inputs resolved. */
-    Map<Object, Map<PointId, StageHit>> group(QueryRequest query) {
+    /** Returns the hits per key, best first, with the keys in the order of their best hits. */
+    Map<Object, Map<PointId, StageHit>> group() {
         if (query.query() instanceof Query.Nearest nearest && nearest.mmr() != null) {
-            addNewKeys(run(widen(query)
-                    .limit(Math.max(
-                            widened(query.limit()),
-                            Objects.requireNonNullElse(nearest.mmr().candidatesLimit(), 0)))));
-        } else if (!query.prefetch().isEmpty()) {
-            long candidates = query.prefetch().stream()
-                    .mapToLong(prefetch -> widened(prefetch.limit()))
-                    .sum();
-            addNewKeys(run(widen(query).limit(Math.clamp(candidates, 1, MessageLimits.MAX_K))));
-        } else {
-            fill(query, discover(query));
+            // A second run would not keep its distance from the hits of the first.
+            QueryRequest wide = widen(query, 0);
+            int candidates = Objects.requireNonNullElse(nearest.mmr().candidatesLimit(), 0);
+            best = grouping.select(run(wide.limit(Math.max(wide.limit(), candidates))));
+            keepCurrentKeys();
+            sort();
+            return groups();
         }
-        return hitsByKey;
-    }
-
-    private QueryRequest widen(QueryRequest query) {
-        return query.limit(widened(query.limit()))
-                .prefetch(query.prefetch().stream().map(this::widen).toList());
-    }
-
-    private int widened(int limit) {
-        return (int) Math.max(limit, Math.min((long) limit * request.groupSize(), MessageLimits.MAX_K));
-    }
-
-    /** Finds the best keys, and returns those that may have more hits. */
-    private List<Object> discover(QueryRequest query) {
-        List<Object> incomplete = new ArrayList<>();
-        List<PointId> seen = new ArrayList<>();
-        Filter unseen = Filter.all();
-        for (int limit = widened(query.limit()); hitsByKey.size() < query.limit(); limit *= 2) {
-            limit = Math.min(limit, MAX_DISCOVERY_HITS);
-            List<StageHit> hits = run(query.where(unseen).limit(limit));
-            Map<Object, Map<PointId, StageHit>> added = addNewKeys(hits);
-            if (hits.size() < limit) {
-                break;
-            }
-            added.values().removeIf(group -> group.size() == request.groupSize());
-            incomplete.addAll(added.keySet());
-            // Excluding the ids guarantees progress past points whose values are not valid keys.
-            hits.forEach(hit -> seen.add(hit.id()));
-            unseen = Filter.allOf(Filter.not(Filter.hasId(seen)), hasOtherKey(String.class), hasOtherKey(Number.class));
-        }
-        return incomplete;
-    }
-
-    private Filter hasOtherKey(Class<?> type) {
-        return new Filter.MatchExcept(
-                request.groupBy(),
-                hitsByKey.keySet().stream().filter(type::isInstance).toList());
-    }
-
-    /** Adds the hits of keys that were not known before. These hits are the best ones of their keys. */
-    private Map<Object, Map<PointId, StageHit>> addNewKeys(List<StageHit> hits) {
-        Map<Object, Map<PointId, StageHit>> added = new LinkedHashMap<>();
-        for (StageHit hit : hits) {
-            for (Object key : hit.groupKeys()) {
-                if (!hitsByKey.containsKey(key)
-                        && hitsByKey.size() + added.size() < request.query().limit()) {
-                    added.putIfAbsent(key, new LinkedHashMap<>());
-                }
-                Map<PointId, StageHit> group = added.get(key);
-                if (group != null && group.size() < request.groupSize()) {
-                    group.putIfAbsent(hit.id(), hit);
-                }
+        QueryRequest first = round(0);
+        List<StageHit> hits = run(first);
+        add(hits);
+        if (!isExhaustive(first, hits)) {
+            if (evaluator.canGroupInStage(query)) {
+                completeInStages();
+            } else {
+                completeInRounds(hits);
             }
         }
-        hitsByKey.putAll(added);
-        return added;
+        return groups();
     }
 
-    private void fill(QueryRequest query, List<Object> keys) {
-        List<QueryRequest> queries = new ArrayList<>();
-        for (Object key : keys) {
-            queries.add(query.where(new Filter.Match(request.groupBy(), key)).limit(request.groupSize()));
-            evaluator.onDerived(queries.getLast());
+    private void completeInStages() {
+        // Only these keys are certain to have their best hits, because a group may omit a key that another one returns.
+        Set<Object> complete = new HashSet<>(groups().keySet());
+        unfilledKeys().forEach(complete::remove);
+        if (lacksKeys()) {
+            StageRunner.Merged found = evaluator.evaluateGrouped(query, path, grouping);
+            add(found.hits());
+            boolean hasAllHits = lacksKeys() && found.plans().values().stream().allMatch(StagePlan::exact);
+            if (hasAllHits || grouping.size() == 1) {
+                return;
+            }
         }
-        Iterator<RankedHits> results =
-                evaluator.evaluate(queries, request.groupBy()).iterator();
-        for (Object key : keys) {
-            Map<PointId, StageHit> group = new LinkedHashMap<>();
-            results.next().hits().stream()
-                    .filter(hit -> hit.groupKeys().contains(key))
-                    .forEach(hit -> group.putIfAbsent(hit.id(), hit));
-            hitsByKey.merge(key, group, (found, filled) -> filled.size() > found.size() ? filled : found);
+        keepCurrentKeys();
+        List<Object> incomplete =
+                grouping.keys().stream().filter(key -> !complete.contains(key)).toList();
+        if (!incomplete.isEmpty()) {
+            add(evaluator
+                    .evaluateGrouped(query, path, grouping.among(incomplete))
+                    .hits());
         }
     }
 
-    private List<StageHit> run(QueryRequest query) {
-        return evaluator.evaluate(List.of(query), request.groupBy()).getFirst().hits();
+    private void completeInRounds(List<StageHit> firstHits) {
+        Set<PointId> candidates = idsOf(firstHits);
+        repeat(() -> lacksKeys() ? Grouping.hasOtherKey(path, groups().keySet()) : null);
+        keepCurrentKeys();
+        repeat(() -> unfilledKeys().isEmpty() ? null : Grouping.hasAnyKey(path, unfilledKeys()));
+        if (hasRelativeScores() && candidates.addAll(idsOf(best))) {
+            // Each round scored its hits as if they were the best of all. One ranking makes the scores comparable.
+            best = run(withLimits(query, candidates.size()).where(Filter.hasId(List.copyOf(candidates))));
+        }
+        Float threshold = query.scoreThreshold();
+        if (hasRelativeScores() && threshold != null) {
+            best = best.stream().filter(hit -> hit.score() >= threshold).toList();
+        }
+    }
+
+    /** Adds the hits that match a filter on the keys, until there is no filter or no further hit. */
+    private void repeat(Supplier<@Nullable Filter> wantedKeys) {
+        Set<PointId> seen = idsOf(best);
+        int roundsWithoutKeys = 0;
+        int minLimit = 0;
+        for (Filter wanted = wantedKeys.get(); wanted != null; wanted = wantedKeys.get()) {
+            QueryRequest round = round(minLimit).where(wanted).where(Filter.not(Filter.hasId(List.copyOf(seen))));
+            evaluator.onDerived(round);
+            List<StageHit> hits = run(round);
+            int selected = best.size();
+            add(hits);
+            seen.addAll(idsOf(hits));
+            if (best.size() == selected) {
+                minLimit = Math.min(MAX_ROUND_HITS, 4 * hits.size());
+                roundsWithoutKeys++;
+            }
+            if (isExhaustive(round, hits)
+                    || (roundsWithoutKeys == MAX_ROUNDS_WITHOUT_KEYS
+                            && !query.prefetch().isEmpty())) {
+                return;
+            }
+        }
+    }
+
+    /** Returns the query with limits that could fill every group. It returns all candidates of its prefetches. */
+    private QueryRequest round(int minLimit) {
+        // A threshold on relative scores applies only to the final ranking.
+        QueryRequest wide = widen(hasRelativeScores() ? query.scoreThreshold(null) : query, minLimit);
+        long candidates =
+                wide.prefetch().stream().mapToLong(QueryRequest::limit).sum();
+        return wide.limit(
+                candidates == 0
+                        ? Math.min(wide.limit(), MAX_ROUND_HITS)
+                        : Math.clamp(candidates, 1, MessageLimits.MAX_K));
+    }
+
+    private QueryRequest widen(QueryRequest request, int minLimit) {
+        int limit = Math.clamp((long) request.limit() * grouping.size(), minLimit, MessageLimits.MAX_K);
+        return request.limit(Math.max(request.limit(), limit))
+                .prefetch(request.prefetch().stream()
+                        .map(child -> widen(child, minLimit))
+                        .toList());
+    }
+
+    private static QueryRequest withLimits(QueryRequest request, int limit) {
+        return request.limit(limit)
+                .exact(true)
+                .prefetch(request.prefetch().stream()
+                        .map(child -> withLimits(child, limit))
+                        .toList());
+    }
+
+    /** Returns whether no limit can have kept a point from the hits. Rescoring drops points for other reasons too. */
+    private static boolean isExhaustive(QueryRequest request, List<StageHit> hits) {
+        return hits.isEmpty() || (request.prefetch().isEmpty() && hits.size() < request.limit());
+    }
+
+    /** Returns whether the score of a point can depend on the other candidates. */
+    private boolean hasRelativeScores() {
+        Query root = query.query();
+        return root instanceof Query.Rrf || root instanceof Query.Dbsf || root instanceof Query.Formula;
+    }
+
+    /** Merges hits into the selection. If runs cannot be compared, earlier ones come first. */
+    private void add(List<StageHit> hits) {
+        best.addAll(hits);
+        if (!hasRelativeScores() && !(query.query() instanceof Query.Sample)) {
+            sort();
+        }
+        best = grouping.select(best);
+    }
+
+    private void sort() {
+        best.sort(Ranking.of(Stage.Points.of(query), metric));
+    }
+
+    private Map<Object, Map<PointId, StageHit>> groups() {
+        return grouping.group(best);
+    }
+
+    private boolean lacksKeys() {
+        return groups().size() < grouping.limit();
+    }
+
+    private void keepCurrentKeys() {
+        grouping = grouping.among(groups().keySet());
+    }
+
+    private List<Object> unfilledKeys() {
+        return groups().entrySet().stream()
+                .filter(group -> group.getValue().size() < grouping.size())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static Set<PointId> idsOf(List<StageHit> hits) {
+        return new HashSet<>(hits.stream().map(StageHit::id).toList());
+    }
+
+    private List<StageHit> run(QueryRequest request) {
+        RankedHits result = evaluator.evaluate(List.of(request), path).getFirst();
+        metric = result.metric();
+        return result.hits();
     }
 }

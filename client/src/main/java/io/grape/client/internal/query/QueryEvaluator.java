@@ -8,6 +8,8 @@ import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Metric;
+import io.grape.model.stage.Grouping;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import java.util.ArrayList;
@@ -69,6 +71,21 @@ final class QueryEvaluator {
                 .toList());
     }
 
+    /** Returns whether {@link #evaluateGrouped} can evaluate a request without MMR. */
+    boolean canGroupInStage(QueryRequest request) {
+        return request.prefetch().isEmpty() && transport.allowsGrouping();
+    }
+
+    /** Evaluates a request as one stage that limits the hits per key. */
+    StageRunner.Merged evaluateGrouped(QueryRequest request, PayloadPath groupBy, Grouping grouping) {
+        // The stage ranks its rows in batches. With a seed of over 32 bits, a sample's priorities depend only on the
+        // ids.
+        long seed = seeds.getAsLong() >>> 1 | 1L << 62;
+        return runner.run(List.of(
+                        new Stage.Points(request.lookupFrom(null), List.of(), null, seed, groupBy, null, grouping)))
+                .getFirst();
+    }
+
     /** Accounts for a request that copies the conditions and vector names of another one. */
     void onDerived(QueryRequest request) {
         transport.checkDeadline();
@@ -102,10 +119,13 @@ final class QueryEvaluator {
             List<RankedHits> inputs = prefetched.subList(firstChild[i], firstChild[i + 1]);
             List<GroupPlan> plans = new ArrayList<>();
             inputs.forEach(input -> plans.addAll(input.plans()));
-            List<StageHit> hits = node.isFusion()
-                    ? Fusion.fuse(node.request(), inputs, node.end())
-                    : finish(node, merged.next(), plans);
-            results.add(new RankedHits(hits.subList(Math.min(node.offset(), hits.size()), hits.size()), plans));
+            StageRunner.Merged result = node.isFusion() ? null : merged.next();
+            List<StageHit> hits =
+                    result == null ? Fusion.fuse(node.request(), inputs, node.end()) : finish(node, result, plans);
+            results.add(new RankedHits(
+                    hits.subList(Math.min(node.offset(), hits.size()), hits.size()),
+                    result == null ? Metric.DOT : result.metric(),
+                    plans));
         }
         return results;
     }
@@ -130,7 +150,7 @@ final class QueryEvaluator {
             prefetched.add(scores);
         }
         long seed = request.query() instanceof Query.Sample ? seeds.getAsLong() : 0;
-        return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null);
+        return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null, null);
     }
 
     private List<StageHit> finish(Node node, StageRunner.Merged merged, List<GroupPlan> plans) {

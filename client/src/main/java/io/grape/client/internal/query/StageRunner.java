@@ -10,6 +10,7 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
+import io.grape.model.stage.Grouping;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
@@ -152,6 +153,13 @@ final class StageRunner {
                         "vector " + Checks.quote(stage.request().using())
                                 + " was redefined during the query; retry it");
             }
+        }
+        Grouping grouping = stage.grouping();
+        if (grouping != null) {
+            hits.sort(Ranking.of(stage, metric));
+            List<StageHit> selected = grouping.select(hits);
+            retain(selected);
+            return new Merged(selected, metric, null, plans);
         }
         if (next != null) {
             PointId end = next;

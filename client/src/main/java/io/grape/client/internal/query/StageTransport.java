@@ -14,6 +14,9 @@ public interface StageTransport {
     /** Returns the transport for a collection name or alias, which is this one if it names the same collection. */
     StageTransport to(String collection);
 
+    /** Returns whether every node applies {@link Stage.Points#grouping}. */
+    boolean allowsGrouping();
+
     /** Throws {@code TIMED_OUT} if the call has expired or has been cancelled. */
     void checkDeadline();
 

@@ -24,6 +24,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
+import io.grape.model.stage.Grouping;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;
@@ -44,6 +45,7 @@ class CoordinatorTest {
     private final List<List<Stage>> requests = new ArrayList<>();
     private final ArrayDeque<List<StageResult>> script = new ArrayDeque<>();
     private final Coordinator coordinator = new Coordinator(new ScriptedTransport(), () -> 1);
+    private boolean allowsGrouping = true;
     private int maxStages = Stage.MAX_PER_REQUEST;
 
     private final class ScriptedTransport implements StageTransport {
@@ -65,6 +67,11 @@ class CoordinatorTest {
         @Override
         public StageTransport to(String collection) {
             return new ScriptedTransport();
+        }
+
+        @Override
+        public boolean allowsGrouping() {
+            return allowsGrouping;
         }
 
         @Override
@@ -192,7 +199,22 @@ class CoordinatorTest {
                         group -> group.hits().stream().map(Hit::id).toList(),
                         group -> group.lookup() != null)
                 .containsExactly(tuple("a", PointId.list(1, 2), false), tuple(40L, PointId.list(4, 5), true));
-        assertThat(sent(1).request().filter()).isEqualTo(Filter.field("k").eq(40));
+        assertThat(sent(1).grouping()).isEqualTo(new Grouping(2, 2, List.of(40L)));
+    }
+
+    @Test
+    void olderNodesFindGroupsWithFiltersAndALateBetterGroupComesFirst() {
+        allowsGrouping = false;
+        reply(points(hit(1, 8, "a"), hit(2, 7, "a")), points(hit(3, 6, "a"), hit(4, 5, "a")));
+        reply(points(hit(5, 9, "b")), points());
+        reply(points(), points(hit(6, 1, "b")));
+        assertThat(coordinator.groups(nearest(1).limit(2).groupBy("k").groupSize(2)))
+                .flatExtracting(HitGroup::hits)
+                .extracting(Hit::id)
+                .isEqualTo(PointId.list(5, 6, 1, 2));
+        assertThat(List.of(sent(1), sent(2)))
+                .allMatch(stage ->
+                        stage.grouping() == null && !stage.request().filter().isAll());
     }
 
     @Test

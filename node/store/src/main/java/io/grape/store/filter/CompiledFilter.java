@@ -119,6 +119,11 @@ public final class CompiledFilter {
         return test(view, row, WorkMeter.UNLIMITED);
     }
 
+    /** Returns the reader of the members that this filter tests. A caller that needs others too may require them. */
+    public PayloadReader payloads() {
+        return payloads;
+    }
+
     /** Returns whether a live row matches, and charges the meter. */
     public boolean test(StoreView view, int row, WorkMeter meter) {
         return run(

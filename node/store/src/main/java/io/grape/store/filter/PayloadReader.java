@@ -41,7 +41,7 @@ public final class PayloadReader {
     }
 
     /** Returns the required members of a row's payload, and charges the meter. */
-    public JsonNode read(StoreView view, int row, WorkMeter meter) {
+    public ObjectNode read(StoreView view, int row, WorkMeter meter) {
         ObjectNode payload = Payloads.empty();
         if (members.isEmpty()) {
             return payload;

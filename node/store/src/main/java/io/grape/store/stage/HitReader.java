@@ -82,7 +82,7 @@ final class HitReader {
     }
 
     /** Returns no keys if any value is neither a string nor an integer. */
-    private List<Object> keysAt(PayloadPath path, ObjectNode payload) {
+    List<Object> keysAt(PayloadPath path, ObjectNode payload) {
         ValueRules rules = ValueRules.of(context.schema(), path);
         Set<Object> keys = new LinkedHashSet<>();
         for (JsonNode value : elementsAt(path, payload).toList()) {

@@ -48,12 +48,12 @@ final class RowRanker {
     record Entry(
             int row, PointId id, double score, @Nullable Number orderValue) {}
 
-    RowRanker(StageContext context, Stage.Points stage) {
+    /** Creates a ranker of {@code matches}, which replace the stage's filter. */
+    RowRanker(StageContext context, Stage.Points stage, RowSelection matches) {
         this.context = context;
         this.view = context.view();
         this.stage = stage;
         this.request = stage.request();
-        RowSelection matches = context.searcher().select(request.filter());
         this.selection =
                 stage.prefetched().isEmpty() ? matches : context.searcher().restrict(matches, prefetchedRows());
     }

@@ -72,7 +72,10 @@ public final class StageExecutor {
             }
             vectors.applyIdf(statistics == null ? vectors.localStatistics() : statistics);
         }
-        RowRanker ranker = new RowRanker(context, stage);
+        if (stage.grouping() != null) {
+            return grouped(new GroupRanker(context, stage, vectors, reader, this::reserve), reader);
+        }
+        RowRanker ranker = new RowRanker(context, stage, context.searcher().select(request.filter()));
         List<RowRanker.Entry> entries = ranker.rank(vectors, Math.min(request.limit(), isPaged ? maxK + 1 : maxK));
         // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
         if (!isPaged && request.limit() > maxK && entries.size() == maxK) {
@@ -95,6 +98,15 @@ public final class StageExecutor {
         return new StageResult.Points(hits, ranker.metric(), next, ranker.plan());
     }
 
+    private StageResult grouped(GroupRanker ranker, HitReader reader) {
+        List<StageHit> hits = new ArrayList<>();
+        for (RowRanker.Entry entry : ranker.rank()) {
+            hits.add(reader.read(entry));
+            addBytes(hits.getLast().sizeBytes());
+        }
+        return new StageResult.Points(hits, ranker.metric(), null, ranker.plan());
+    }
+
     private StageResult facet(Stage.Facet stage) {
         FacetRequest request = stage.request();
         Checks.range("facet limit", request.limit(), 1, FacetCollector.MAX_LIMIT);
@@ -106,11 +118,16 @@ public final class StageExecutor {
     }
 
     private void addBytes(long added) {
+        reserve(added);
         bytes += added;
-        if (bytes > maxBytes) {
-            throw tooLarge(bytes, maxBytes);
+    }
+
+    /** Checks that the results have room for {@code added} more bytes. */
+    private void reserve(long added) {
+        if (bytes + added > maxBytes) {
+            throw tooLarge(bytes + added, maxBytes);
         }
-        onGrowth.accept(bytes);
+        onGrowth.accept(bytes + added);
     }
 
     /** Returns the error for results that exceed a reply. The coordinator responds by splitting a batch. */
