@@ -193,6 +193,9 @@ final class GraphQuery implements AutoCloseable {
         do {
             effectiveEf = (int) Math.min(SearchPlanner.MAX_EF, Math.ceil(ef * expansion));
             searcher.search(effectiveEf, (int) Math.min(effectiveEf, Math.ceil(k * expansion)), meter);
+            if (searcher.lacksPositiveProducts()) {
+                return false;
+            }
             if (hasEligible(k, DENSITY_TOLERANCE * Math.max(k, MIN_RESCORED_ROWS) * expansion, out)) {
                 return true;
             }
@@ -212,6 +215,7 @@ final class GraphQuery implements AutoCloseable {
         float density = searcher.searchMatches(ef, k, toBits(matches), meter);
         return density * nodesPerMatch < DENSITY_TOLERANCE
                 && searcher.count() == ef
+                && !searcher.lacksPositiveProducts()
                 && !searcher.isUncertain()
                 && hasEligible(k, ef, out);
     }
@@ -451,6 +455,11 @@ final class GraphQuery implements AutoCloseable {
                 prefetchSink += rows.prefetch(row);
             }
         }
+    }
+
+    /** Returns the graph in the state that {@link #begin} captured. */
+    GraphSearcher searcher() {
+        return searcher;
     }
 
     /** Returns the candidate list size of the last graph search, or 0 if the graph was not used. */

@@ -6,6 +6,7 @@ import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowScorer;
@@ -19,6 +20,7 @@ import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoredColumn;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -239,6 +241,17 @@ final class MappedView implements StoreView {
     }
 
     @Override
+    public MemorySegment value(int row, int columnId, Row scratch) {
+        MemorySegment mapped =
+                StoreFiles.find(columns, columnId) == null ? null : table.mappedBlob(checked(row), columnId, scratch);
+        if (mapped == null) {
+            return StoreView.super.value(row, columnId, scratch);
+        }
+        rowsRead++;
+        return mapped;
+    }
+
+    @Override
     public int deletedRow(int n) {
         requireActive();
         return (int) files.deletions().get(n, StoreFiles.ROW);
@@ -277,19 +290,29 @@ final class MappedView implements StoreView {
         if (scorerArena == null) {
             scorerArena = Arena.ofConfined();
         }
-        return new MaxSimScorer(this, column, query, scorerArena);
+        return MaxSimScorer.of(this, column, query, scorerArena);
     }
 
     @Override
     @HotPath
     public Hits search(Column column, DirectBuffer query, int offset, int k, SearchParameters parameters) {
-        requireActive();
-        Searcher searcher = searchers.get(column.id());
-        if (searcher == null) {
-            searcher = newSearcher(column);
-        }
+        Searcher searcher = searcher(column);
         searcher.searchSnapshot(query, offset, k, parameters);
         return searcher;
+    }
+
+    @Override
+    public Hits searchByExamples(Column column, ExampleQuery query, int k, SearchParameters parameters) {
+        Searcher searcher = searcher(column);
+        searcher.searchSnapshot(query, k, parameters);
+        return searcher;
+    }
+
+    @HotPath
+    private Searcher searcher(Column column) {
+        requireActive();
+        Searcher searcher = searchers.get(column.id());
+        return searcher == null ? newSearcher(column) : searcher;
     }
 
     private Searcher newSearcher(Column column) {

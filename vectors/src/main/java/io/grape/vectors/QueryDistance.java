@@ -10,35 +10,24 @@ import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.segment.DenseVectors;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
 
 /**
  * Computes exact distances from one query vector. Smaller is nearer: the negated dot product or cosine, the squared
  * Euclidean distance or the Manhattan distance. All methods give bit-identical results. Not thread-safe.
  */
 final class QueryDistance {
-    private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT.withOrder(ByteOrder.LITTLE_ENDIAN);
-
     private final Column column;
     private final Metric metric;
     private final int floatStride;
     private final MemorySegment query;
-    private final MemorySegment decodedRow;
-    private final float[] decoded;
-    private final short[] halves;
-    private final byte[] bytes;
+    private final VectorDecoder decoder;
 
     QueryDistance(Column column, Arena arena) {
         this.column = column;
         this.metric = column.metric();
         this.floatStride = Kernels.strideBytes(column.dimension());
         this.query = arena.allocate(floatStride, Kernels.ROW_ALIGNMENT_BYTES);
-        this.decodedRow = arena.allocate(floatStride, Kernels.ROW_ALIGNMENT_BYTES);
-        this.decoded = new float[column.datatype() == Datatype.FLOAT32 ? 0 : column.dimension()];
-        this.halves = new short[column.datatype() == Datatype.FLOAT16 ? column.dimension() : 0];
-        this.bytes = new byte[column.datatype() == Datatype.UINT8 ? column.dimension() : 0];
+        this.decoder = new VectorDecoder(column, arena);
     }
 
     /** Validates a query and, for cosine, normalizes it in place. */
@@ -59,16 +48,15 @@ final class QueryDistance {
     /** Sets a {@linkplain #prepare prepared} query. */
     @HotPath
     void setQuery(float[] values) {
-        MemorySegment.copy(values, 0, query, FLOAT, 0, values.length);
+        MemorySegment.copy(values, 0, query, VectorDecoder.FLOAT, 0, values.length);
     }
 
-    /** Returns the distance to a decoded vector. */
     @HotPath
-    float to(float[] vector) {
-        MemorySegment.copy(vector, 0, decodedRow, FLOAT, 0, vector.length);
-        float distance = toFloats(decodedRow.address());
+    private float toDecoded(long address) {
+        long decoded = decoder.decode(AddressSpace.ALL, address);
+        float distance = toFloats(decoded);
         if (metric == Metric.COSINE && !column.isNormalized() && distance != 0) {
-            return distance / (float) Math.sqrt(Kernels.dot(decodedRow.address(), decodedRow.address(), floatStride));
+            return distance / (float) Math.sqrt(Kernels.dot(decoded, decoded, floatStride));
         }
         return distance;
     }
@@ -76,7 +64,7 @@ final class QueryDistance {
     /** Returns the distance to the stored vector at an address. */
     @HotPath
     float to(long address) {
-        return column.datatype() == Datatype.FLOAT32 ? toFloats(address) : to(decode(address));
+        return column.datatype() == Datatype.FLOAT32 ? toFloats(address) : toDecoded(address);
     }
 
     /** Computes the distances to adjacent stored vectors. */
@@ -107,22 +95,5 @@ final class QueryDistance {
             case EUCLIDEAN -> Kernels.squaredDistance(query.address(), address, floatStride);
             case MANHATTAN -> Kernels.manhattanDistance(query.address(), address, floatStride);
         };
-    }
-
-    /** Widens a vector through arrays, in loops that the JIT can vectorize. */
-    @HotPath
-    private float[] decode(long address) {
-        if (column.datatype() == Datatype.FLOAT16) {
-            MemorySegment.copy(AddressSpace.ALL, SHORT, address, halves, 0, halves.length);
-            for (int i = 0; i < halves.length; i++) {
-                decoded[i] = Float.float16ToFloat(halves[i]);
-            }
-        } else {
-            MemorySegment.copy(AddressSpace.ALL, ValueLayout.JAVA_BYTE, address, bytes, 0, bytes.length);
-            for (int i = 0; i < bytes.length; i++) {
-                decoded[i] = Byte.toUnsignedInt(bytes[i]);
-            }
-        }
-        return decoded;
     }
 }

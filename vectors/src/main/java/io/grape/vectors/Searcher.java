@@ -6,9 +6,11 @@ import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.SearchPlanner;
 import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.segment.DenseVectors;
@@ -29,9 +31,6 @@ public final class Searcher implements Hits, AutoCloseable {
     /** Upper limit for both k and {@code ef}. */
     public static final int MAX_K = 1 << 14;
 
-    /** Default candidate list size. Twice k is used if that is larger. */
-    public static final int DEFAULT_EF = 128;
-
     private final PointStore store;
     private final MappedView view;
     private final Column column;
@@ -47,6 +46,7 @@ public final class Searcher implements Hits, AutoCloseable {
     private long[] idLows = {};
     private long[] versions = {};
     private SearchStrategy strategy = SearchStrategy.EXACT_SCAN;
+    private boolean largerIsBetter;
     private int effectiveEf;
     private long scannedRows;
     private long visitedRows;
@@ -101,20 +101,64 @@ public final class Searcher implements Hits, AutoCloseable {
         }
         QueryDistance.prepare(column, query);
         distance.setQuery(query);
+        largerIsBetter = column.metric().largerIsNearer();
         topK.reset(k, Float.isNaN(parameters.scoreLimit()) ? Float.POSITIVE_INFINITY : orient(parameters.scoreLimit()));
+        DenseVectors vectors = begin(parameters);
+        if (vectors != null) {
+            collect(vectors, k, parameters);
+            topK.sort();
+            verifyResults(parameters.meter());
+        }
+    }
+
+    /** Searches the current snapshot of the view by examples. Unlike a nearest search, this allocates. */
+    void searchSnapshot(ExampleQuery examples, int k, SearchParameters parameters) {
+        checkLimits(k, parameters.ef());
+        largerIsBetter = true;
+        topK.reset(k, Float.POSITIVE_INFINITY);
+        DenseVectors vectors = begin(parameters);
+        if (vectors == null) {
+            return;
+        }
+        try (Arena buffers = Arena.ofConfined()) {
+            ExampleSearch search = new ExampleSearch(view, column, vectors, examples, parameters, topK, buffers);
+            GraphQuery graph = parameters.isExact() ? null : graphQuery();
+            int indexedRows = graph == null ? 0 : graph.begin();
+            int ef = chooseEf(k, parameters, indexedRows);
+            if (graph != null && indexedRows > 0 && search.traverse(graph.searcher(), k, ef)) {
+                strategy = parameters.filter() == null ? SearchStrategy.GRAPH : SearchStrategy.POST_FILTER;
+                effectiveEf = ef;
+                search.scan(indexedRows);
+            } else if (parameters.isExact() || !search.collectFirstIds()) {
+                search.scan(0);
+            }
+            scannedRows = search.scannedRows();
+            visitedRows = search.visitedRows() + (graph == null ? 0 : graph.visitedRows());
+            view.addRowsRead(scannedRows + visitedRows);
+        }
+        topK.sort();
+        verifyResults(parameters.meter());
+    }
+
+    /** Starts a search, and returns the vectors, or null if the snapshot does not have the column. */
+    @HotPath
+    private @Nullable DenseVectors begin(SearchParameters parameters) {
         strategy = SearchStrategy.EXACT_SCAN;
         effectiveEf = 0;
         scannedRows = 0;
         visitedRows = 0;
         DenseVectors vectors = view.dense(column.id());
-        if (vectors != null) {
-            if (!store.damage().isEmpty()) {
-                requireIntactCandidates(parameters.filter(), parameters.meter());
-            }
-            collect(vectors, k, parameters);
-            topK.sort();
-            verifyResults(parameters.meter());
+        if (vectors != null && !store.damage().isEmpty()) {
+            requireIntactCandidates(parameters.filter(), parameters.meter());
         }
+        return vectors;
+    }
+
+    @HotPath
+    private int chooseEf(int k, SearchParameters parameters, int indexedRows) {
+        return parameters.ef() == SearchParameters.DEFAULT_EF
+                ? SearchPlanner.defaultEf(k, Math.min(indexedRows, view.size()))
+                : Math.max(k, parameters.ef());
     }
 
     /** Fails if an eligible vector is known to be damaged, because its score cannot show that it is not a result. */
@@ -137,13 +181,12 @@ public final class Searcher implements Hits, AutoCloseable {
         GraphQuery graph = parameters.isExact() ? null : graphQuery();
         scorer.begin(parameters);
         try {
-            if (graph == null || graph.begin() == 0) {
+            int indexedRows = graph == null ? 0 : graph.begin();
+            if (graph == null || indexedRows == 0) {
                 scorer.collectRange(0, view.rowCount());
                 return;
             }
-            int ef = parameters.ef() == SearchParameters.DEFAULT_EF
-                    ? Math.clamp(2L * k, DEFAULT_EF, MAX_K)
-                    : Math.max(k, parameters.ef());
+            int ef = chooseEf(k, parameters, indexedRows);
             strategy = graph.search(query, k, ef, view.size(), parameters.filter(), scorer, parameters.meter());
             effectiveEf = graph.ef();
             scannedRows = graph.scannedRows();
@@ -206,7 +249,7 @@ public final class Searcher implements Hits, AutoCloseable {
     /** Converts between a score and a key of {@link TopK}, in either direction. */
     @HotPath
     private float orient(float value) {
-        return column.metric().largerIsNearer() ? 0 - value : value;
+        return largerIsBetter ? 0 - value : value;
     }
 
     @Override

@@ -152,6 +152,7 @@ class ColdJvmTest {
             Arrays.fill(codes, zeros);
             int[] ints = new int[MAX_COUNT + 1];
             float[] floats = new float[1 << 12];
+            float[][] maxima = {new float[16], new float[48]};
             short[] shorts = new short[2 * FastScan.BLOCK_ROWS];
             long before = THREADS.getCurrentThreadAllocatedBytes();
             for (int bytes = 64; bytes <= 8192; bytes += 64) {
@@ -164,6 +165,7 @@ class ColdJvmTest {
                     Kernels.int4Query(zeros, bytes, codes, 64, count, ints);
                     Kernels.int4Pair(zeros, zeros, zeros, bytes);
                     Kernels.bitPlanes(zeros, bytes, codes, count, ints);
+                    Kernels.maxSim(count % 3, zeros, zeros, bytes / 64 + count, 1 + count % 4, maxima[count % 2]);
                     int size = 1 << count % 13;
                     Kernels.hadamard(floats, floats.length - size, size);
                     Kernels.fastScan(zeros, zeros, FastScan.groupCount(bytes), count % 3, shorts);

@@ -18,8 +18,10 @@ import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,70 @@ class ColumnsTest {
             assertThat(scorer.similarity(1)).isNaN();
             view.end();
             assertThatThrownBy(() -> scorer.similarity(0)).hasMessageContaining("call begin");
+        }
+    }
+
+    /** The files are small, so some values are read in place and others span two files. */
+    @ParameterizedTest
+    @EnumSource(Metric.class)
+    void maxSimMatchesTheReferenceForEveryDatatypeAndPadding(Metric metric) {
+        List<Column> columns = new ArrayList<>();
+        for (Datatype datatype : Datatype.values()) {
+            for (int dimension : new int[] {3, 16, 21}) {
+                columns.add(new Column(columns.size(), Column.Kind.MULTI, dimension, metric, datatype));
+            }
+        }
+        try (PointStore store = PointStore.open(TestRows.config(directory, columns));
+                StoreView view = store.newView()) {
+            for (int id = 0; id < 30; id++) {
+                row.reset(0, id, 1);
+                columns.forEach(column -> row.putMulti(column, randomVectors(column)));
+                store.put(row);
+            }
+            store.publish();
+            view.begin();
+            for (Column column : columns) {
+                float[][] query = randomVectors(column);
+                RowScorer scorer = view.scorer(column, query);
+                for (int i = 0; i < view.rowCount(); i++) {
+                    double expected = maxSim(metric, query, view.read(i, row).multi(column));
+                    assertThat((double) scorer.similarity(i))
+                            .as("%s, row %d", column, i)
+                            .isCloseTo(expected, within(Math.abs(expected) * 1e-3));
+                }
+            }
+        }
+    }
+
+    private float[][] randomVectors(Column column) {
+        return Stream.generate(() -> TestRows.vector(random, column))
+                .limit(random.nextInt(1, 12))
+                .toArray(float[][]::new);
+    }
+
+    private static double maxSim(Metric metric, float[][] queries, float[][] stored) {
+        double sum = 0;
+        for (float[] query : queries) {
+            sum += Stream.of(stored)
+                    .mapToDouble(vector -> TestVectors.score(metric, query, vector))
+                    .map(score -> metric == Metric.EUCLIDEAN ? score * score : score)
+                    .map(score -> metric.largerIsNearer() ? score : -score)
+                    .max()
+                    .orElseThrow();
+        }
+        return sum;
+    }
+
+    @Test
+    void multiVectorIsVerifiedWhenScoredInPlace() {
+        Column column = new Column(0, Column.Kind.MULTI, 16, Metric.DOT, Datatype.FLOAT32);
+        try (PointStore store = PointStore.open(TestRows.config(directory, List.of(column)));
+                StoreView view = store.newView()) {
+            store.put(row.reset(0, 1, 1).putMulti(column, randomVectors(column)));
+            store.publish();
+            view.begin().value(0, column.id(), row).asSlice(8, 4).fill((byte) 0);
+            RowScorer scorer = view.scorer(column, randomVectors(column));
+            assertThatThrownBy(() -> scorer.similarity(0)).hasMessageContaining("checksum");
         }
     }
 

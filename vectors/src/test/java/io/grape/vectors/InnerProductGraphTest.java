@@ -6,8 +6,11 @@ import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.SearchStrategy;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Compares graph search with exact search under the dot product metric, on clustered vectors whose norms vary
@@ -65,6 +69,31 @@ class InnerProductGraphTest {
     void recallIsScaleInvariant(float scale) {
         assertThat(recall(DIMENSION, id -> scaled(randomVector(DIMENSION), scale), () -> randomVector(DIMENSION)))
                 .isGreaterThan(0.93);
+    }
+
+    @Test
+    void scansOnlyIfTheBestProductsAreNegative() {
+        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));
+                GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION));
+                Searcher searcher = store.newSearcher()) {
+            fill(store, 0, POINTS, id -> positiveVector());
+            GraphSearchTest.drain(indexer);
+            for (RowFilter filter : new RowFilter[] {null, RowFilter.of(RoaringBitmap.bitmapOfRange(9, POINTS))}) {
+                SearchParameters parameters = new SearchParameters().ef(EF).filter(filter);
+                float[] query = positiveVector();
+                searcher.search(buffer(query), 0, K, parameters);
+                assertThat(searcher.strategy()).isIn(SearchStrategy.GRAPH, SearchStrategy.POST_FILTER);
+
+                searcher.search(buffer(scaled(query, -1)), 0, K, parameters);
+                float last = searcher.score(K - 1);
+                searcher.search(buffer(query), 0, K, parameters.exact(true));
+                assertThat(last).isNegative().isEqualTo(searcher.score(K - 1));
+            }
+        }
+    }
+
+    private float[] positiveVector() {
+        return TestRows.vector(random, Column.dense(0, DIMENSION, Metric.DOT));
     }
 
     @Test

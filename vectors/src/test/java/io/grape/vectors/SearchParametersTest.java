@@ -11,12 +11,14 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.SearchPlanner;
 import io.grape.vectors.query.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,14 @@ class SearchParametersTest {
                         .isEqualTo(all.subList(0, 11));
             }
         }
+    }
+
+    @Test
+    void defaultEfGrowsWithLargeGraphs() {
+        assertThat(LongStream.of(0, 50_000, 400_000, 50_000_000).map(nodes -> SearchPlanner.defaultEf(10, nodes)))
+                .containsExactly(128L, 128L, 256L, 1280L);
+        assertThat(SearchPlanner.defaultEf(100, 400_000)).isEqualTo(400);
+        assertThat(SearchPlanner.defaultEf(Searcher.MAX_K, 400_000)).isEqualTo(Searcher.MAX_K);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.query.SearchParameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public final class SearchScaling {
                                 buffer,
                                 i % set.queries() * set.dimension() * Float.BYTES,
                                 DriverMain.K,
-                                Searcher.DEFAULT_EF);
+                                SearchParameters.DEFAULT_EF);
                     }
                 }
             };

@@ -65,6 +65,10 @@ final class Mixture {
         return traits.contains(trait);
     }
 
+    boolean hasNegativeScores() {
+        return metric == Metric.DOT && has(Trait.POSITIVE);
+    }
+
     float[] nextRow(int row) {
         if (has(Trait.PLACEHOLDERS) && random.nextInt(10) < 3) {
             return new float[dimension];
@@ -76,7 +80,7 @@ final class Mixture {
 
     float[] nextQuery() {
         float[] query = sample(random.nextDouble());
-        if (metric == Metric.DOT && has(Trait.POSITIVE)) {
+        if (hasNegativeScores()) {
             for (int i = 0; i < dimension; i++) {
                 query[i] = -query[i];
             }

@@ -83,7 +83,12 @@ class RecallTest {
         try (RecallFixture fixture = new RecallFixture(directory, mixture.dimension, mixture.metric)) {
             IntStream.range(0, mixture.rows).forEach(row -> fixture.put(row, mixture.nextRow(row)));
             Result indexed = checkBeforeAndAfterIndexing(fixture, mixture, queries);
-            assertThat(indexed.visitedRows()).as("%s", mixture).isLessThan(7_000);
+            if (mixture.hasNegativeScores()) {
+                // These searches scan, so a low recall is not excused by that of Lucene.
+                assertThat(indexed.recall()).as("%s", mixture).isGreaterThanOrEqualTo(MIN_RECALL);
+            } else {
+                assertThat(indexed.visitedRows()).as("%s", mixture).isLessThan(7_000);
+            }
             checkFilters(fixture, mixture, queries.subList(0, 40), Math.min(MIN_RECALL, indexed.recall() - 0.02));
             if (mixture.has(Trait.MOSTLY_DELETED) || mixture.has(Trait.MOSTLY_REPLACED)) {
                 for (int id = 0; id < mixture.rows; id++) {

@@ -5,6 +5,7 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.MaxSimScorer;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowFilter;
@@ -310,7 +311,7 @@ final class MemoryStore implements CollectionStore {
 
         @Override
         public RowScorer scorer(Column column, float[]... query) {
-            return new MaxSimScorer(this, column, query, Arena.ofAuto());
+            return MaxSimScorer.of(this, column, query, Arena.ofAuto());
         }
 
         @Override
@@ -328,6 +329,21 @@ final class MemoryStore implements CollectionStore {
                     .mapToObj(row -> new Hit(row, score(column, scorer.similarity(row))))
                     .filter(hit -> !(sign * hit.score() > sign * parameters.scoreLimit()))
                     .sorted(Comparator.comparingDouble(hit -> sign * hit.score()))
+                    .limit(k)
+                    .toList();
+            return new ExactHits(hits, rowCount());
+        }
+
+        @Override
+        public Hits searchByExamples(Column column, ExampleQuery query, int k, SearchParameters parameters) {
+            List<RowScorer> scorers = query.examples().stream()
+                    .map(example -> scorer(column, example))
+                    .toList();
+            RowFilter filter = parameters.filter();
+            List<Hit> hits = rowsFrom(0, 0)
+                    .filter(row -> hasVector(row, column.id()) && (filter == null || filter.test(row)))
+                    .mapToObj(row -> new Hit(row, query.score().of(scorers, row)))
+                    .sorted(Comparator.comparingDouble(hit -> 0 - hit.score()))
                     .limit(k)
                     .toList();
             return new ExactHits(hits, rowCount());

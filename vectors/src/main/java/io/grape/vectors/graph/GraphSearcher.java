@@ -1,9 +1,11 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.query.WorkMeter;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /** Reusable searcher for one graph. Not thread-safe; the caller must hold a reader pin while searching. */
 public final class GraphSearcher implements AutoCloseable {
@@ -12,6 +14,9 @@ public final class GraphSearcher implements AutoCloseable {
      * estimate, so a margin that occasionally loses a row would lose all of them.
      */
     public static final float TIE_STANDARD_ERRORS = 5;
+
+    /** Maximum number of neighbors of a node. */
+    public static final int MAX_NEIGHBORS = NodeLayout.MAX_DEGREE;
 
     private final VectorGraph graph;
     private final BeamSearch search;
@@ -130,6 +135,30 @@ public final class GraphSearcher implements AutoCloseable {
             retained += length;
         }
         return retained;
+    }
+
+    /** Lists the neighbors of a node that are not excluded, prefetches their vectors, and returns their number. */
+    public int loadNeighbors(int node, BitSet excluded, int[] neighbors) {
+        NodeFiles nodes = graph.nodes();
+        NodeFiles.readSlots(AddressSpace.ALL, nodes.linksAddress(nodes.baseAddressesAcquire(), node), batch);
+        int count = 0;
+        for (int slot : batch) {
+            int neighbor = NodeFiles.neighborOf(slot);
+            if (neighbor >= 0 && neighbor < indexed && !excluded.get(neighbor)) {
+                neighbors[count++] = neighbor;
+            }
+        }
+        scorer.prefetch(neighbors, count);
+        return count;
+    }
+
+    /**
+     * Returns whether a dot product search found too few positive products to fill its candidate list. The best rows then
+     * have small norms, and the graph, which links the rows with large norms, does not lead to them.
+     */
+    @HotPath
+    public boolean lacksPositiveProducts() {
+        return scorer.isInnerProduct() && count() > 0 && estimate(count() - 1) >= 0;
     }
 
     /** Returns the number of results. */

@@ -76,13 +76,19 @@ final class NodeScorer implements AutoCloseable {
         return space;
     }
 
-    /** Scores up to {@link NodeLayout#MAX_DEGREE} nodes at full precision. */
+    /** Starts loading the vectors of up to {@link NodeLayout#MAX_DEGREE} nodes, so that their cache misses overlap. */
     @HotPath
-    void scoreExactly(int[] nodes, int count, float[] scores) {
+    void prefetch(int[] nodes, int count) {
         for (int i = 0; i < count; i++) {
             addresses[i] = rows.address(nodes[i]);
         }
         prefetchSink = AddressSpace.prefetch(addresses, count, 0, Math.min(MAX_PREFETCH_BYTES, rows.strideBytes()));
+    }
+
+    /** Scores up to {@link NodeLayout#MAX_DEGREE} nodes at full precision. */
+    @HotPath
+    void scoreExactly(int[] nodes, int count, float[] scores) {
+        prefetch(nodes, count);
         for (int i = 0; i < count; i++) {
             scores[i] = innerProduct
                     ? -space.dot(query.address(), addresses[i])

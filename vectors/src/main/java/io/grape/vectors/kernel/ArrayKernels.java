@@ -5,6 +5,7 @@ import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * The scalar implementations of {@link Kernels}. They copy their operands to arrays, because reading a memory segment
@@ -84,6 +85,34 @@ final class ArrayKernels {
         for (int row = 0; row < Kernels.ROWS_PER_ITERATION * quarter; row++) {
             float[] y = operands.floats(1, rows + (long) row * bytes, length);
             out[row] = sum(isDot ? Kernels.DOT : Kernels.SQUARED, x, 1, y, 1, length, operands.laneSums);
+        }
+    }
+
+    @HotPath
+    static void maxSim(int operation, long queries, long vectors, int dimension, int count, float[] best) {
+        Operands operands = OPERANDS.get();
+        float[] stored = operands.floats(0, vectors, count * dimension);
+        float[] sums = operands.laneSums;
+        for (int first = 0; first < best.length; first += LANES) {
+            float[] block = operands.floats(1, queries + (long) first * dimension * Float.BYTES, LANES * dimension);
+            for (int vector = 0; vector < count; vector++) {
+                Arrays.fill(sums, 0);
+                for (int i = 0; i < LANES * dimension; i++) {
+                    int lane = i & (LANES - 1);
+                    float x = stored[vector * dimension + i / LANES];
+                    if (operation == Kernels.DOT) {
+                        sums[lane] = multiplyAdd(x, block[i], sums[lane]);
+                    } else if (operation == Kernels.SQUARED) {
+                        sums[lane] = multiplyAdd(x - block[i], x - block[i], sums[lane]);
+                    } else {
+                        sums[lane] += Math.abs(x - block[i]);
+                    }
+                }
+                for (int lane = 0; lane < LANES; lane++) {
+                    best[first + lane] =
+                            Math.max(best[first + lane], operation == Kernels.DOT ? sums[lane] : -sums[lane]);
+                }
+            }
         }
     }
 

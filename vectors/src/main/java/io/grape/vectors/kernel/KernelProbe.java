@@ -117,6 +117,7 @@ final class KernelProbe {
         Arrays.fill(codes, zeros);
         int[] ints = new int[SHAPES];
         float[] floats = new float[INPUT_BYTES / Float.BYTES];
+        float[][] maxima = {new float[VECTOR_BYTES / Float.BYTES], new float[2 * VECTOR_BYTES / Float.BYTES]};
         short[] shorts = new short[FastScan.BLOCK_ROWS];
         return List.of(
                 new Candidate(Kernel.INT4_QUERY, (simd, shape) -> {
@@ -139,6 +140,9 @@ final class KernelProbe {
                 }),
                 new Candidate(Kernel.FAST_SCAN, (simd, shape) -> {
                     simd.invokeExact(zeros, zeros, 4 * bytes(shape / 2), shorts, 0);
+                }),
+                new Candidate(Kernel.MAX_SIM, (simd, shape) -> {
+                    simd.invokeExact(shape % 3, zeros, zeros, 1 + shape / 3 * 5, 1 + shape % 4, maxima[shape % 2]);
                 }));
     }
 

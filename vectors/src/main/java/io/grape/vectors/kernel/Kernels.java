@@ -18,9 +18,14 @@ public final class Kernels {
     /** The bulk methods take a multiple of this many rows. */
     public static final int ROWS_PER_ITERATION = 4;
 
-    static final int DOT = 0;
-    static final int SQUARED = 1;
-    static final int MANHATTAN = 2;
+    /** Selects the dot product. */
+    public static final int DOT = 0;
+
+    /** Selects the squared Euclidean distance. */
+    public static final int SQUARED = 1;
+
+    /** Selects the Manhattan distance. */
+    public static final int MANHATTAN = 2;
 
     private Kernels() {}
 
@@ -97,6 +102,24 @@ public final class Kernels {
     private static void fourRows(boolean isDot, long query, long rows, int bytes, int rowCount, float[] out) {
         try {
             Kernel.FOUR_ROWS.selected().invokeExact(isDot, query, rows, bytes, rowCount / ROWS_PER_ITERATION, out);
+        } catch (Throwable e) {
+            throw unchecked(e);
+        }
+    }
+
+    /**
+     * Raises each query's best similarity, a dot product or negated distance, to that of the nearest of some vectors.
+     *
+     * @param operation {@link #DOT}, {@link #SQUARED} or {@link #MANHATTAN}
+     * @param queries blocks of {@code dimension} SIMD vectors, in which each lane holds the components of one query
+     * @param vectors consecutive vectors without padding
+     * @param count number of vectors, from 1 to {@link #ROWS_PER_ITERATION}
+     * @param best one element for each lane of each block
+     */
+    @HotPath
+    public static void maxSim(int operation, long queries, long vectors, int dimension, int count, float[] best) {
+        try {
+            Kernel.MAX_SIM.selected().invokeExact(operation, queries, vectors, dimension, count, best);
         } catch (Throwable e) {
             throw unchecked(e);
         }

@@ -9,6 +9,7 @@ import static jdk.incubator.vector.VectorOperators.LSHL;
 import static jdk.incubator.vector.VectorOperators.LSHR;
 
 import io.grape.platform.HotPath;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.FloatVector;
@@ -42,6 +43,7 @@ final class SimdKernels {
     private static final VectorSpecies<Float> FLOATS = SHAPE.withLanes(float.class);
     private static final int LANES = FLOATS.length();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+    private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ORDER);
 
     private static final VectorShuffle<Float> SWAP_1 = swap(FLOATS, 1);
     private static final VectorShuffle<Float> SWAP_2 = swap(FLOATS, 2);
@@ -143,6 +145,58 @@ final class SimdKernels {
             out[row + quarter] = sum1.rearrange(SWAP_1).add(sum1).lane(0);
             out[row + 2 * quarter] = sum2.rearrange(SWAP_1).add(sum2).lane(0);
             out[row + 3 * quarter] = sum3.rearrange(SWAP_1).add(sum3).lane(0);
+        }
+    }
+
+    /** Each lane belongs to one query, so no lanes are summed and the stored vectors need no padding. */
+    @HotPath
+    static void maxSim(int operation, long queries, long vectors, int dimension, int count, float[] best) {
+        long bytes = (long) dimension * Float.BYTES;
+        // Repeating the last vector does not change a maximum.
+        long vector0 = bounded(vectors);
+        long vector1 = bounded(vectors + Math.min(1, count - 1) * bytes);
+        long vector2 = bounded(vectors + Math.min(2, count - 1) * bytes);
+        long vector3 = bounded(vectors + (count - 1) * bytes);
+        for (int first = 0; first != best.length; first += LANES) {
+            long block = bounded(queries + first * bytes);
+            FloatVector sum0 = FloatVector.zero(FLOATS);
+            FloatVector sum1 = FloatVector.zero(FLOATS);
+            FloatVector sum2 = FloatVector.zero(FLOATS);
+            FloatVector sum3 = FloatVector.zero(FLOATS);
+            for (int i = 0; i < dimension; i++) {
+                FloatVector q = FloatVector.fromMemorySegment(FLOATS, ALL, block + (long) i * WIDTH, ORDER);
+                FloatVector x0 = FloatVector.broadcast(FLOATS, ALL.get(FLOAT, vector0 + (long) i * Float.BYTES));
+                FloatVector x1 = FloatVector.broadcast(FLOATS, ALL.get(FLOAT, vector1 + (long) i * Float.BYTES));
+                FloatVector x2 = FloatVector.broadcast(FLOATS, ALL.get(FLOAT, vector2 + (long) i * Float.BYTES));
+                FloatVector x3 = FloatVector.broadcast(FLOATS, ALL.get(FLOAT, vector3 + (long) i * Float.BYTES));
+                if (operation == Kernels.DOT) {
+                    sum0 = x0.fma(q, sum0);
+                    sum1 = x1.fma(q, sum1);
+                    sum2 = x2.fma(q, sum2);
+                    sum3 = x3.fma(q, sum3);
+                } else {
+                    x0 = x0.sub(q);
+                    x1 = x1.sub(q);
+                    x2 = x2.sub(q);
+                    x3 = x3.sub(q);
+                    if (operation == Kernels.SQUARED) {
+                        sum0 = x0.fma(x0, sum0);
+                        sum1 = x1.fma(x1, sum1);
+                        sum2 = x2.fma(x2, sum2);
+                        sum3 = x3.fma(x3, sum3);
+                    } else {
+                        sum0 = x0.abs().add(sum0);
+                        sum1 = x1.abs().add(sum1);
+                        sum2 = x2.abs().add(sum2);
+                        sum3 = x3.abs().add(sum3);
+                    }
+                }
+            }
+            FloatVector sign = FloatVector.broadcast(FLOATS, operation == Kernels.DOT ? 1f : -1f);
+            FloatVector.fromArray(FLOATS, best, first)
+                    .max(sign.mul(sum0).max(sign.mul(sum1)))
+                    .max(sign.mul(sum2).max(sign.mul(sum3)))
+                    .intoArray(best, first);
         }
     }
 

@@ -4,6 +4,7 @@ import io.grape.platform.HotPath;
 import io.grape.platform.RowHash;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -472,13 +473,25 @@ public final class Row {
 
     @HotPath
     private int computeChecksum(int columnId, int length) {
+        beginChecksum(columnId);
+        crc.update(bytes, usedBytes, length);
+        return (int) crc.getValue();
+    }
+
+    /** Returns the checksum that a value would have in this row. Consumes the buffer. */
+    public int checksumOf(int columnId, ByteBuffer value) {
+        beginChecksum(columnId);
+        crc.update(value);
+        return (int) crc.getValue();
+    }
+
+    @HotPath
+    private void beginChecksum(int columnId) {
         LONGS.set(checksumPrefix, 0, idHigh);
         LONGS.set(checksumPrefix, Long.BYTES, idLow);
         INTS.set(checksumPrefix, 2 * Long.BYTES, columnId);
         crc.reset();
         crc.update(checksumPrefix, 0, checksumPrefix.length);
-        crc.update(bytes, usedBytes, length);
-        return (int) crc.getValue();
     }
 
     @HotPath

@@ -8,7 +8,7 @@ public interface Hits {
     /** Returns the row of result {@code i}. */
     int row(int i);
 
-    /** Returns the score of result {@code i}: the dot product, cosine, Euclidean distance or Manhattan distance. */
+    /** Returns the score of result {@code i}: the value of the metric, or the score of an {@link ExampleQuery}. */
     float score(int i);
 
     /** Returns whether the results are guaranteed to be the nearest points that pass the filters. */

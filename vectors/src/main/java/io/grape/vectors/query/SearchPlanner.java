@@ -13,6 +13,14 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
     /** Largest candidate list of a graph search. */
     public static final int MAX_EF = 1 << 14;
 
+    private static final int BASE_EF = 128;
+
+    /** Size of the largest graph that is searched with {@link #BASE_EF} by default. */
+    private static final double BASE_EF_NODES = 50_000;
+
+    /** The default grows in steps of this fraction, because each step enlarges the buffers of every searcher. */
+    private static final double EF_GROWTH_STEP = 0.125;
+
     /** Expected number of matches in the candidate list of the unfiltered search from which ACORN starts. */
     public static final int ACORN_PROBE_MATCHES = 6;
 
@@ -31,6 +39,16 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
 
     private static final double NEIGHBOR_LIST_COST = 4_000;
     private static final double PREDICATE_COST = 20_000;
+
+    /**
+     * Returns the default candidate list size: 128 or twice k, whichever is larger. Above 50,000 nodes it grows with the
+     * cube root of their number, because recall at a fixed size falls as a graph grows.
+     */
+    @HotPath
+    public static int defaultEf(int k, long nodes) {
+        double growth = Math.max(1, Math.rint(Math.cbrt(nodes / BASE_EF_NODES) / EF_GROWTH_STEP) * EF_GROWTH_STEP);
+        return (int) Math.min(MAX_EF, Math.max(BASE_EF, 2.0 * k) * growth);
+    }
 
     /**
      * Chooses a strategy.

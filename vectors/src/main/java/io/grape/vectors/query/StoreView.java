@@ -4,6 +4,7 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorsException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -82,6 +83,15 @@ public interface StoreView extends AutoCloseable {
     Row read(int row, int columnId, Row target);
 
     /**
+     * Returns the stored bytes of a row's vector, or none if it has no value in the column. They must not be modified,
+     * and are valid until {@code scratch} is used again or the snapshot ends.
+     */
+    default MemorySegment value(int row, int columnId, Row scratch) {
+        read(row, columnId, scratch);
+        return MemorySegment.ofArray(scratch.array()).asSlice(scratch.offset(columnId), scratch.length(columnId));
+    }
+
+    /**
      * Reports the rows that were appended, deleted, replaced or given a new payload after a sequence number and up to
      * this snapshot, in time proportional to their number. The order is unspecified and rows may repeat.
      */
@@ -122,6 +132,13 @@ public interface StoreView extends AutoCloseable {
 
     /** Adds to {@link #rowsRead} the rows that the caller scored without {@code read} or {@code search}. */
     void addRowsRead(long rows);
+
+    /**
+     * Finds the k live rows of a dense column with the highest scores. The score limit does not apply.
+     *
+     * @throws VectorsException with INVALID_K, INVALID_EF or INVALID_VECTOR
+     */
+    Hits searchByExamples(Column column, ExampleQuery query, int k, SearchParameters parameters);
 
     /** Ends the snapshot and frees the view's buffers. */
     @Override

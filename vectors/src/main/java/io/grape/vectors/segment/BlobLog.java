@@ -8,6 +8,7 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An append-only log of variable-length values: payloads, sparse vectors and multi-vectors. Positions count 8-byte
@@ -132,6 +133,21 @@ final class BlobLog {
         if (!target.accept((int) (descriptor >> Integer.SIZE), length, checksum(position))) {
             throw checksumMismatch(position, wordsFor(length));
         }
+    }
+
+    /** Verifies a blob of a point in place and returns its value, or returns null if it continues in another file. */
+    @Nullable
+    MemorySegment mapped(long position, Row point) {
+        long descriptor = descriptor(position);
+        int length = (int) descriptor;
+        if (wordsFor(length) > words.contiguousEntries(position)) {
+            return null;
+        }
+        MemorySegment value = AddressSpace.ALL.asSlice(words.address(position) + HEADER_WORDS * Long.BYTES, length);
+        if (point.checksumOf((int) (descriptor >> Integer.SIZE), value.asByteBuffer()) != checksum(position)) {
+            throw checksumMismatch(position, wordsFor(length));
+        }
+        return value;
     }
 
     /** Returns whether the padding of a blob is still zero. No checksum covers it, and no read uses it. */

@@ -18,12 +18,14 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Multi-version rows on top of {@link StoreFiles}.
@@ -235,6 +237,18 @@ public final class RowTable implements AutoCloseable {
             readDense(row, dense, target);
         } else {
             readBlob(rows.verify(row), row, column.id(), target);
+        }
+    }
+
+    /** Returns a verified sparse or multi-vector value without copying it, or null if there is none in one piece. */
+    public @Nullable MemorySegment mappedBlob(int row, int columnId, Row scratch) {
+        long record = rows.verify(row);
+        files.readId(row, scratch);
+        try {
+            long blob = findBlob(record, columnId);
+            return blob == BlobLog.NONE ? null : blobs.mapped(blob, scratch);
+        } catch (VectorsException mismatch) {
+            throw damage.failure(row, mismatch);
         }
     }
 

@@ -9,6 +9,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,27 @@ class KernelProperty {
     void simdAndScalarAgreeOnAllSmallDimensions() {
         for (int dimension = 1; dimension <= 80; dimension++) {
             compare(dimension, dimension, 1f);
+        }
+    }
+
+    @SeededTest(cases = 30)
+    void simdAndScalarAgreeOnMaxSim(@Range(min = 1, max = 130) int dimension, long seed) {
+        Random random = new Random(seed);
+        int queryCount = random.nextInt(1, 4) * Kernels.vectorBytes() / Float.BYTES;
+        int count = random.nextInt(1, Kernels.ROWS_PER_ITERATION + 1);
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment queries = arena.allocate(FLOAT, (long) queryCount * dimension);
+            MemorySegment vectors = arena.allocate(FLOAT, (long) count * dimension);
+            fill(queries, 0, queryCount * dimension, random, 1);
+            fill(vectors, 0, count * dimension, random, 1);
+            for (int operation : new int[] {Kernels.DOT, Kernels.SQUARED, Kernels.MANHATTAN}) {
+                ForcedKernels.identical(() -> {
+                    float[] best = new float[queryCount];
+                    Arrays.fill(best, 1, queryCount, Float.NEGATIVE_INFINITY);
+                    Kernels.maxSim(operation, queries.address(), vectors.address(), dimension, count, best);
+                    return best;
+                });
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
+import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import java.util.ArrayList;
@@ -149,7 +150,7 @@ final class QueryEvaluator {
             input.hits().forEach(hit -> scores.put(hit.id(), hit.score()));
             prefetched.add(scores);
         }
-        long seed = request.query() instanceof Query.Sample ? seeds.getAsLong() : 0;
+        long seed = request.query() instanceof Query.Sample ? Ranking.sampleSeed(seeds.getAsLong()) : 0;
         return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null, null);
     }
 

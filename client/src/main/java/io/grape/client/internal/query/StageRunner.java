@@ -165,11 +165,16 @@ final class StageRunner {
             PointId end = next;
             hits.removeIf(hit -> hit.id().compareTo(end) >= 0);
         }
+        // The order values of a sample are priorities, which serve only this merge.
+        boolean isSample = stage.request().query() instanceof Query.Sample;
         List<StageHit> best = Ranking.best(
                 hits,
                 Ranking.of(stage, metric),
-                hit -> Arrays.asList(hit.id(), hit.orderValue()),
+                hit -> isSample ? hit.id() : Arrays.asList(hit.id(), hit.orderValue()),
                 stage.request().limit());
+        if (isSample) {
+            best.replaceAll(hit -> hit.rescored(hit.score()));
+        }
         retain(best);
         return new Merged(best, metric, next, plans);
     }

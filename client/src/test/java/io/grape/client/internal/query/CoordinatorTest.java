@@ -25,6 +25,7 @@ import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
+import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;
@@ -120,6 +121,22 @@ class CoordinatorTest {
         assertThat(query(rrf.query(new Query.Dbsf()))).isEqualTo("3:0.83 1:0.67 2:0.50");
         assertThat(requests).hasSize(3);
         assertThat(sent(0).request()).isEqualTo(nearest(1).where(Filter.hasVector("")));
+    }
+
+    @Test
+    void sampleIsMergedByPrioritiesThatTheCallerDoesNotSee() {
+        reply(points(drawn(5, 0.9), drawn(1, 0.2)), points(drawn(5, 0.8), drawn(7, 0.7), drawn(3, 0.6)));
+        List<StageHit> hits = new Coordinator(new ScriptedTransport(), () -> Long.MAX_VALUE / 5)
+                .query(List.of(QueryRequest.sample().limit(3)))
+                .getFirst()
+                .hits();
+        assertThat(hits).extracting(hit -> hit.id().number()).containsExactly(5L, 7L, 3L);
+        assertThat(hits).allMatch(hit -> hit.orderValue() == null);
+        assertThat(Ranking.allowsDrawnPriorities(sent(0).seed())).isTrue();
+    }
+
+    private static StageHit drawn(long id, double priority) {
+        return new StageHit(PointId.of(id), 1, 1, priority, new byte[0], Map.of(), List.of());
     }
 
     @Test

@@ -12,11 +12,12 @@ import io.grape.model.stage.Similarity;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StagePlan;
 import io.grape.store.index.RowSelection;
-import io.grape.vectors.model.Column;
+import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowScorer;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.SearchPlanner;
 import io.grape.vectors.query.StoreView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,10 +81,7 @@ final class RowRanker {
                     case Query.IdOrder _ -> byId(limit);
                     case Query.OrderBy orderBy -> byField(orderBy, limit);
                     case Query.Formula formula -> scan(new FormulaScorer(context, formula, stage.prefetched()), limit);
-                    case Query.Sample _ ->
-                        scan(row -> Ranking.samplePriority(stage.seed(), context.idOf(row)), limit).stream()
-                                .map(sampled -> entry(sampled.row(), NO_SCORE))
-                                .toList();
+                    case Query.Sample _ -> sample(limit);
                     default -> throw ModelException.badRequest("a group cannot fuse results; merge them in the client");
                 };
         Float threshold = request.scoreThreshold();
@@ -104,11 +102,11 @@ final class RowRanker {
     private List<Entry> byVectors(VectorQuery vectors, int limit) {
         Vector target = vectors.target();
         if (target == null) {
-            return scan(vectors.exampleScorer(), limit);
+            return byExamples(vectors, limit);
         }
         metric = vectors.metric();
         if (target instanceof Vector.Dense dense) {
-            return byDenseVector(vectors.column(), dense, limit);
+            return entries(view.search(vectors.column(), dense.values(), limit, searchParameters(vectors, limit)));
         }
         if (target instanceof Vector.Sparse sparse) {
             strategy = "inverted_index";
@@ -123,13 +121,50 @@ final class RowRanker {
         return scan(row -> Similarity.toScore(metric, scorer.similarity(row)), limit);
     }
 
-    private List<Entry> byDenseVector(Column column, Vector.Dense target, int limit) {
-        SearchParameters parameters = new SearchParameters()
+    private List<Entry> byExamples(VectorQuery vectors, int limit) {
+        ExampleQuery examples = vectors.denseExamples();
+        return examples == null
+                ? scan(vectors.exampleScorer(), limit)
+                : entries(view.searchByExamples(vectors.column(), examples, limit, searchParameters(vectors, limit)));
+    }
+
+    private List<Entry> sample(int limit) {
+        if (!Ranking.allowsDrawnPriorities(stage.seed())) {
+            return scan(row -> Ranking.samplePriority(stage.seed(), context.idOf(row)), limit).stream()
+                    .map(sampled -> entry(sampled.row(), NO_SCORE))
+                    .toList();
+        }
+        strategy = "random_rows";
+        RowSampler sampler = new RowSampler(context, selection, stage.seed(), this::countRow);
+        List<Entry> sample = new ArrayList<>();
+        while (sample.size() < limit) {
+            int row = sampler.next();
+            if (row == StoreView.NO_ROW) {
+                break;
+            }
+            sample.add(new Entry(row, context.idOf(row), NO_SCORE, sampler.priority()));
+        }
+        view.addRowsRead(sample.size());
+        return sample;
+    }
+
+    private SearchParameters searchParameters(VectorQuery vectors, int limit) {
+        return new SearchParameters()
                 .exact(request.exact() || !stage.prefetched().isEmpty())
-                .ef(request.ef() != 0 ? request.ef() : context.schema().defaultEf())
+                .ef(request.ef() != 0 ? request.ef() : defaultEf(vectors.efFactor(), limit))
                 .filter(selection.isAll() ? null : selection)
                 .meter(context.meter());
-        Hits hits = view.search(column, target.values(), limit, parameters);
+    }
+
+    private int defaultEf(int factor, int limit) {
+        int ef = context.schema().defaultEf();
+        if (ef == SearchParameters.DEFAULT_EF && factor > 1) {
+            ef = SearchPlanner.defaultEf(limit, view.size());
+        }
+        return Math.min(SearchPlanner.MAX_EF, factor * ef);
+    }
+
+    private List<Entry> entries(Hits hits) {
         denseHits = hits;
         strategy = hits.strategy().name().toLowerCase(Locale.ROOT);
         List<Entry> best = new ArrayList<>(hits.count());

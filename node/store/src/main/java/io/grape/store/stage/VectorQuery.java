@@ -14,6 +14,7 @@ import io.grape.model.stage.StageResult;
 import io.grape.store.text.Bm25Embedder;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.RowScorer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class VectorQuery {
     /** The number of rows that a stored multi-vector is assumed to have when charging the work meter. */
     private static final int ASSUMED_MULTI_ROWS = 64;
+
+    /** A sum or difference of examples is far from all points, many of which are then almost equally near. */
+    private static final int COMBINED_EF_FACTOR = 3;
 
     private final StageContext context;
     private final Query query;
@@ -120,14 +124,28 @@ final class VectorQuery {
     /** Returns the score of a row against all inputs, or NaN if it lacks the vector. */
     IntToDoubleFunction exampleScorer() {
         List<RowScorer> scorers = inputs.stream().map(this::scorer).toList();
-        double[] similarities = new double[scorers.size()];
-        return row -> {
-            if (!context.view().hasVector(row, column.id())) {
-                return Double.NaN;
-            }
-            Arrays.setAll(similarities, i -> scorers.get(i).similarity(row));
-            return (float) Examples.score(query, similarities);
-        };
+        ExampleQuery.Score score = Examples.score(query);
+        return row -> context.view().hasVector(row, column.id()) ? score.of(scorers, row) : Double.NaN;
+    }
+
+    /** Returns the equivalent of {@link #exampleScorer} that can use the graph, or null unless the inputs are dense. */
+    @Nullable
+    ExampleQuery denseExamples() {
+        if (column.kind() != Column.Kind.DENSE || inputs.isEmpty()) {
+            return null;
+        }
+        return Examples.denseQuery(
+                query,
+                metric(),
+                inputs.stream().map(input -> ((Vector.Dense) input).values()).toList());
+    }
+
+    /** Returns the multiple of the default {@code ef} that the query needs for the recall of a nearest search. */
+    int efFactor() {
+        boolean combinesExamples = query instanceof Query.Recommend recommend
+                && recommend.strategy() != Query.Strategy.BEST_SCORE
+                && inputs.size() > 1;
+        return combinesExamples ? COMBINED_EF_FACTOR : 1;
     }
 
     /** Returns a scorer that charges the work meter. */
