@@ -7,7 +7,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +90,7 @@ public final class Datetimes {
         for (Pattern form : hasWeekday ? WEEKDAY_FORMS : NUMERIC_FORMS) {
             Matcher matcher = form.matcher(text);
             if (matcher.matches()) {
-                return toInstant(matcher, text.endsWith(" BC"));
+                return toInstant(matcher, text);
             }
         }
         return null;
@@ -100,14 +99,14 @@ public final class Datetimes {
     /** Like {@link #tryParse}, for only the forms that log entries before feature version 3 recognize. */
     public static @Nullable Instant tryParseLegacy(String text) {
         Matcher matcher = LEGACY.matcher(text);
-        return matcher.matches() ? toInstant(matcher, false) : null;
+        return matcher.matches() ? toInstant(matcher, text) : null;
     }
 
-    private static @Nullable Instant toInstant(Matcher matcher, boolean isBeforeCommonEra) {
-        int year = isBeforeCommonEra ? 1 - number(matcher, "year") : number(matcher, "year");
-        int month = month(matcher.group("month"));
-        int day = number(matcher, "day");
-        ZoneOffset offset = offset(Objects.toString(matcher.group("offset"), "Z"));
+    private static @Nullable Instant toInstant(Matcher matcher, String text) {
+        int year = text.endsWith(" BC") ? 1 - number(matcher, text, "year") : number(matcher, text, "year");
+        int month = month(matcher, text);
+        int day = number(matcher, text, "day");
+        ZoneOffset offset = offset(matcher.group("offset"));
         // A filter parses every stored string, so invalid ones must not cost an exception each.
         if (offset == null
                 || Math.abs(year) > MAX_STORED_YEAR
@@ -117,20 +116,24 @@ public final class Datetimes {
             return null;
         }
         // A leap second repeats the second before it, as in Instant.parse.
-        int second = Math.min(number(matcher, "second"), 59);
+        int second = Math.min(number(matcher, text, "second"), 59);
         String fraction = matcher.group("fraction");
         int nanos = fraction == null ? 0 : Integer.parseInt(fraction + "0".repeat(9 - fraction.length()));
-        return LocalDateTime.of(year, month, day, number(matcher, "hour"), number(matcher, "minute"), second, nanos)
+        return LocalDateTime.of(
+                        year, month, day, number(matcher, text, "hour"), number(matcher, text, "minute"), second, nanos)
                 .toInstant(offset);
     }
 
-    private static int month(String text) {
-        return Character.isDigit(text.charAt(0))
-                ? Integer.parseInt(text)
-                : MONTHS.indexOf(text.toUpperCase(Locale.ROOT)) + 1;
+    private static int month(Matcher matcher, String text) {
+        return Character.isDigit(text.charAt(matcher.start("month")))
+                ? number(matcher, text, "month")
+                : MONTHS.indexOf(matcher.group("month").toUpperCase(Locale.ROOT)) + 1;
     }
 
-    private static @Nullable ZoneOffset offset(String text) {
+    private static @Nullable ZoneOffset offset(@Nullable String text) {
+        if (text == null) {
+            return ZoneOffset.UTC;
+        }
         if (!Character.isLetter(text.charAt(0))) {
             return ZoneOffset.of(text);
         }
@@ -138,8 +141,9 @@ public final class Datetimes {
         return hours == null ? null : ZoneOffset.ofHours(hours);
     }
 
-    private static int number(Matcher matcher, String group) {
-        return Integer.parseInt(Objects.toString(matcher.group(group), "0"));
+    private static int number(Matcher matcher, String text, String group) {
+        int start = matcher.start(group);
+        return start < 0 ? 0 : Integer.parseInt(text, start, matcher.end(group), 10);
     }
 
     /** Parses a datetime; throws {@link ModelException} for other text. */
