@@ -55,6 +55,7 @@
         <chronicle-map.version>2026.1</chronicle-map.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <lucene.version>10.6.0</lucene.version>
+        <icu.version>77.1</icu.version>
         <jts.version>1.20.0</jts.version>
         <jvector.version>4.0.2</jvector.version>
         <postgresql.version>42.7.15</postgresql.version>
@@ -168,6 +169,8 @@
             <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version></dependency>
             <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
             <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
+            <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-icu</artifactId><version>${lucene.version}</version></dependency>
+            <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
             <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
             <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>

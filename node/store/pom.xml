@@ -27,6 +27,8 @@
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
         <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
         <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
+        <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-icu</artifactId></dependency>
+        <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
         <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId></dependency>
         <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>

@@ -21,8 +21,11 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The syntax of collection definitions. Grape adds the members {@code default_ef} and {@code payload_schema}. */
+/** The syntax of collection definitions. Grape adds the members {@code default_ef}, {@code payload_schema} and {@code analysis_version}. */
 public final class SchemaCodec {
+    /** The member of a text index that holds {@link TextAnalysis#version()}. */
+    public static final String ANALYSIS_VERSION = "analysis_version";
+
     private static final Map<Metric, String> DISTANCES = Map.of(
             Metric.COSINE, "Cosine", Metric.DOT, "Dot", Metric.EUCLIDEAN, "Euclid", Metric.MANHATTAN, "Manhattan");
     private static final List<String> COLLECTION_OPTIONS = List.of(
@@ -133,7 +136,9 @@ public final class SchemaCodec {
     public static ObjectNode encodeIndex(PayloadIndex index) {
         ObjectNode tree = copyOptions(index.options(), INDEX_OPTIONS).set("type", Trees.scalar(index.type()));
         return index.type() == IndexType.TEXT
-                ? tree.setAll(TextCodec.encode(index.analysis())).put("phrase_matching", index.phraseMatching())
+                ? tree.setAll(TextCodec.encode(index.analysis()))
+                        .put("phrase_matching", index.phraseMatching())
+                        .put(ANALYSIS_VERSION, index.analysis().version())
                 : tree;
     }
 
@@ -235,7 +240,8 @@ public final class SchemaCodec {
         }
         return new PayloadIndex(
                 in.get("type").constant(IndexType.class),
-                TextCodec.analysis(in, TextAnalysis.DEFAULT),
+                TextCodec.analysis(in, TextAnalysis.DEFAULT)
+                        .version(in.get(ANALYSIS_VERSION).or(TextAnalysis.UNICODE_VERSION, Input::count)),
                 in.get("phrase_matching").or(false, Input::bool),
                 options(in, INDEX_OPTIONS));
     }

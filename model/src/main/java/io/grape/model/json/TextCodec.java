@@ -1,7 +1,6 @@
 package io.grape.model.json;
 
 import io.grape.model.Bm25;
-import io.grape.model.ModelException;
 import io.grape.model.TextAnalysis;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +53,6 @@ final class TextCodec {
     }
 
     static TextAnalysis analysis(Input in, TextAnalysis base) {
-        if (in.get("tokenizer").is("multilingual")) {
-            throw ModelException.badRequest(
-                    "the multilingual tokenizer is not supported; use word, whitespace or prefix");
-        }
         Input stopwords = in.get("stopwords");
         return new TextAnalysis(
                 in.get("tokenizer").or(base.tokenizer(), name -> name.constant(TextAnalysis.Tokenizer.class)),
@@ -69,7 +64,8 @@ final class TextCodec {
                         base.stopwordLanguages(),
                         set -> (set.node().isString() ? set : set.get("languages")).oneOrMany(TextCodec::language)),
                 stopwords.has("custom") ? stopwords.get("custom").list(Input::string) : base.stopwords(),
-                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer());
+                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer(),
+                base.version());
     }
 
     private static @Nullable String stemmer(Input in) {

@@ -41,13 +41,13 @@ public final class LogDecoder {
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */
-    public static CollectionSchema schema(String json) {
-        return SchemaFormat.decode(parse(json));
+    public static CollectionSchema schema(String json, int featureVersion) {
+        return SchemaFormat.decode(parse(json), featureVersion);
     }
 
     /** Decodes the changes of an {@code AlterCollection} entry. */
-    public static List<SchemaChange> schemaChanges(String json) {
-        return Input.of(parse(json)).list(SchemaFormat::change);
+    public static List<SchemaChange> schemaChanges(String json, int featureVersion) {
+        return Input.of(parse(json)).list(change -> SchemaFormat.change(change, featureVersion));
     }
 
     /** Decodes the actions of an {@code UpdateAliases} entry. */

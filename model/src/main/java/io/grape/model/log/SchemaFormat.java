@@ -1,5 +1,6 @@
 package io.grape.model.log;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
@@ -48,7 +49,11 @@ final class SchemaFormat {
     private SchemaFormat() {}
 
     /** Decodes the body that creates a collection. */
-    static CollectionSchema decode(JsonNode tree) {
+    static CollectionSchema decode(JsonNode tree, int featureVersion) {
+        return schema(tree, featureVersion, TextAnalysis.UNICODE_VERSION);
+    }
+
+    private static CollectionSchema schema(JsonNode tree, int featureVersion, int defaultAnalysisVersion) {
         Input in = Input.of(tree);
         in.refuse("init_from", "copy the points with scroll and upsert");
         if (in.has("sharding_method") && !in.get("sharding_method").is("auto")) {
@@ -67,7 +72,7 @@ final class SchemaFormat {
         }
         Map<PayloadPath, PayloadIndex> indexes = new HashMap<>();
         in.get("payload_schema")
-                .members(SchemaFormat::index)
+                .members(index -> index(index, featureVersion, defaultAnalysisVersion))
                 .forEach((path, index) -> indexes.put(PayloadPath.parse(path), index));
         return new CollectionSchema(
                 0,
@@ -86,9 +91,11 @@ final class SchemaFormat {
     }
 
     /** Decodes {@code {field_name, field_schema}}. */
-    static SchemaChange.CreateIndex decodeCreateIndex(JsonNode tree) {
+    static SchemaChange.CreateIndex decodeCreateIndex(JsonNode tree, int featureVersion) {
         Input in = Input.of(tree);
-        return new SchemaChange.CreateIndex(in.get("field_name").path(), index(in.get("field_schema", "field_type")));
+        return new SchemaChange.CreateIndex(
+                in.get("field_name").path(),
+                index(in.get("field_schema", "field_type"), featureVersion, TextAnalysis.UNICODE_VERSION));
     }
 
     /** Decodes {@code {actions: [...]}}. */
@@ -146,13 +153,27 @@ final class SchemaFormat {
         return modifier.is("idf");
     }
 
-    private static PayloadIndex index(Input in) {
+    private static PayloadIndex index(Input in, int featureVersion, int defaultAnalysisVersion) {
+        PayloadIndex index = unversionedIndex(in, featureVersion);
+        if (index.type() != IndexType.TEXT) {
+            return index;
+        }
+        // Release 0.2.0 ignores the member.
+        int version = TextAnalysis.ORIGINAL_VERSION;
+        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
+            version = in.has("analysis_version") ? in.get("analysis_version").count() : defaultAnalysisVersion;
+        }
+        return new PayloadIndex(
+                index.type(), index.analysis().version(version), index.phraseMatching(), index.options());
+    }
+
+    private static PayloadIndex unversionedIndex(Input in, int featureVersion) {
         if (!in.node().isObject()) {
             return PayloadIndex.of(in.constant(IndexType.class));
         }
         return new PayloadIndex(
                 in.get("type").constant(IndexType.class),
-                TextFormat.analysis(in, TextAnalysis.DEFAULT),
+                TextFormat.analysis(in, TextAnalysis.DEFAULT, featureVersion),
                 in.get("phrase_matching").or(false, Input::bool),
                 options(in, INDEX_OPTIONS));
     }
@@ -180,7 +201,8 @@ final class SchemaFormat {
     /** Decodes a definition. */
     static CollectionDefinition decodeDefinition(JsonNode tree) {
         Input in = Input.of(tree);
-        CollectionSchema body = decode(in.get("schema").node());
+        CollectionSchema body =
+                schema(in.get("schema").node(), FeatureVersion.RELEASE_0_3, TextAnalysis.ORIGINAL_VERSION);
         List<VectorColumn> columns = body.columns().stream()
                 .map(column ->
                         new VectorColumn(in.get("columns").get(column.name()).count(), column.name(), column.spec()))
@@ -202,7 +224,7 @@ final class SchemaFormat {
                 in.get("revision").integer());
     }
 
-    static SchemaChange change(Input in) {
+    static SchemaChange change(Input in, int featureVersion) {
         return switch (in.get("change").string()) {
             case "add_vector" -> new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node()));
             case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
@@ -211,7 +233,7 @@ final class SchemaFormat {
                         in.get("name").string(),
                         in.get("idf").orNull(Input::bool),
                         in.get("options").payload());
-            case "create_index" -> decodeCreateIndex(in.node());
+            case "create_index" -> decodeCreateIndex(in.node(), featureVersion);
             case "drop_index" -> new SchemaChange.DropIndex(in.get("field_name").path());
             case "set_default_ef" -> new SchemaChange.SetDefaultEf(in.get("ef").count());
             case "set_metadata" ->

@@ -1,5 +1,6 @@
 package io.grape.model.log;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.ModelException;
 import io.grape.model.TextAnalysis;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class TextFormat {
     private TextFormat() {}
 
-    static Bm25 bm25(Input in) {
+    static Bm25 bm25(Input in, int featureVersion) {
         Bm25 defaults = Bm25.DEFAULT;
         TextAnalysis base = in.get("language")
                 .or(
@@ -21,11 +22,11 @@ final class TextFormat {
                 in.get("k").or(defaults.k(), Input::float64),
                 in.get("b").or(defaults.b(), Input::float64),
                 in.get("avg_len").or(defaults.averageLength(), Input::float64),
-                analysis(in, base));
+                analysis(in, base, featureVersion));
     }
 
-    static TextAnalysis analysis(Input in, TextAnalysis base) {
-        if (in.get("tokenizer").is("multilingual")) {
+    static TextAnalysis analysis(Input in, TextAnalysis base, int featureVersion) {
+        if (featureVersion < FeatureVersion.RELEASE_0_3 && in.get("tokenizer").is("multilingual")) {
             throw ModelException.badRequest(
                     "the multilingual tokenizer is not supported; use word, whitespace or prefix");
         }
@@ -40,7 +41,8 @@ final class TextFormat {
                         base.stopwordLanguages(),
                         set -> (set.node().isString() ? set : set.get("languages")).oneOrMany(TextFormat::language)),
                 stopwords.has("custom") ? stopwords.get("custom").list(Input::string) : base.stopwords(),
-                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer());
+                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer(),
+                base.version());
     }
 
     private static @Nullable String stemmer(Input in) {

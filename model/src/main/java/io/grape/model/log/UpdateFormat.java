@@ -18,8 +18,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Reads the operations of an {@code Update} entry. */
 final class UpdateFormat {
     private final FilterFormat filters;
+    private final int featureVersion;
 
     UpdateFormat(int featureVersion) {
+        this.featureVersion = featureVersion;
         filters = new FilterFormat(featureVersion);
     }
 
@@ -40,8 +42,7 @@ final class UpdateFormat {
         Update update = switch (operation) {
             case "upsert" -> upsert(in);
             case "update_vectors" ->
-                new Update.UpdateVectors(
-                        in.get("points").list(PointFormat::point), filters.filter(in.get("update_filter")));
+                new Update.UpdateVectors(in.get("points").list(this::point), filters.filter(in.get("update_filter")));
             case "delete" -> new Update.Delete(selector(in));
             case "set_payload" ->
                 new Update.SetPayload(
@@ -68,7 +69,7 @@ final class UpdateFormat {
 
     private Update upsert(Input in) {
         List<Point> points = in.variant("points", "batch").equals("points")
-                ? in.get("points").list(PointFormat::point)
+                ? in.get("points").list(this::point)
                 : columns(in.get("batch"));
         return new Update.Upsert(
                 points,
@@ -76,10 +77,10 @@ final class UpdateFormat {
                 filters.filter(in.get("update_filter")));
     }
 
-    private static List<Point> columns(Input in) {
+    private List<Point> columns(Input in) {
         List<PointId> ids = in.get("ids").list(PointFormat::id);
         Input vectors = in.get("vectors");
-        Function<Input, List<Vector>> vectorColumn = values -> column(values, ids.size(), PointFormat::vector);
+        Function<Input, List<Vector>> vectorColumn = values -> column(values, ids.size(), this::vector);
         Map<String, List<Vector>> named = vectors.node().isObject()
                 ? vectors.members(vectorColumn)
                 : Map.of(Vector.DEFAULT_NAME, vectorColumn.apply(vectors));
@@ -107,5 +108,13 @@ final class UpdateFormat {
         return in.variant("points", "filter").equals("points")
                 ? Selector.ids(in.get("points").list(PointFormat::id))
                 : Selector.where(filters.filter(in.get("filter")));
+    }
+
+    private Point point(Input in) {
+        return PointFormat.point(in, featureVersion);
+    }
+
+    private Vector vector(Input in) {
+        return PointFormat.vector(in, featureVersion);
     }
 }

@@ -3,6 +3,7 @@ package io.grape.model.schema;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.TextAnalysis;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -31,5 +32,19 @@ public record PayloadIndex(IndexType type, TextAnalysis analysis, boolean phrase
     /** Returns a copy with or without support for phrase conditions. */
     public PayloadIndex phraseMatching(boolean phraseMatching) {
         return new PayloadIndex(type, analysis, phraseMatching, options);
+    }
+
+    /**
+     * Returns the index that results from creating this one in place of another. An application that creates its indexes
+     * on every start must not change what they match, so unchanged analysis options keep their older version.
+     */
+    public PayloadIndex replacing(@Nullable PayloadIndex existing) {
+        if (existing != null
+                && existing.type == type
+                && existing.analysis.version() < analysis.version()
+                && existing.analysis.version(analysis.version()).equals(analysis)) {
+            return new PayloadIndex(type, existing.analysis, phraseMatching, options);
+        }
+        return this;
     }
 }

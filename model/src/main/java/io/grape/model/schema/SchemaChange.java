@@ -52,11 +52,12 @@ public sealed interface SchemaChange {
                     .toList());
         }
     }
-    /** Creates a payload index, replacing any other on the same path. */
+    /** Creates a payload index, replacing any other on the same path; see {@link PayloadIndex#replacing}. */
     record CreateIndex(PayloadPath path, PayloadIndex index) implements SchemaChange {
         @Override
         public CollectionSchema applyTo(CollectionSchema schema) {
-            return schema.withIndex(path.toString(), index);
+            return schema.withIndex(
+                    path.toString(), index.replacing(schema.indexes().get(path)));
         }
     }
     /** Drops a payload index. */

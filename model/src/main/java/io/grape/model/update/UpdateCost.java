@@ -8,6 +8,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.filter.GeoCost;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,8 +37,12 @@ public final class UpdateCost {
     private static final int FILTER_BYTES = 512;
     private static final int ID_BYTES = 160;
     private static final int VALUE_BYTES = 24;
-    private static final int FILTER_BYTES_PER_CHAR = 24;
-    private static final int PREFIX_EMBEDDING_BYTES_PER_CHAR = 32;
+    private static final int FILTER_BYTES_PER_TEXT_BYTE = 24;
+    private static final int EMBEDDING_BYTES_PER_CHAR = 32;
+
+    /** The tokenizers that can yield a token for each character. */
+    private static final Set<TextAnalysis.Tokenizer> EXPANDING_TOKENIZERS =
+            Set.of(TextAnalysis.Tokenizer.PREFIX, TextAnalysis.Tokenizer.MULTILINGUAL);
 
     private final Map<PointId, Long> scansById = new HashMap<>();
     private long scansOfEveryPoint;
@@ -111,8 +116,8 @@ public final class UpdateCost {
 
     private void addVector(Vector vector) {
         if (vector instanceof Vector.Text text
-                && text.options().analysis().tokenizer() == TextAnalysis.Tokenizer.PREFIX) {
-            heapBytes += (long) PREFIX_EMBEDDING_BYTES_PER_CHAR * text.text().length();
+                && EXPANDING_TOKENIZERS.contains(text.options().analysis().tokenizer())) {
+            heapBytes += (long) EMBEDDING_BYTES_PER_CHAR * text.text().length();
         }
     }
 
@@ -170,8 +175,9 @@ public final class UpdateCost {
             case Filter.MatchAny any -> (long) VALUE_BYTES * any.values().size();
             case Filter.MatchExcept except ->
                 (long) VALUE_BYTES * except.values().size();
+            // Characters that normalization expands, or that are part of several tokens, are also longer in UTF-8.
             case Filter.MatchText text ->
-                (long) FILTER_BYTES_PER_CHAR * text.text().length();
+                (long) FILTER_BYTES_PER_TEXT_BYTE * text.text().getBytes(StandardCharsets.UTF_8).length;
             default -> 0;
         };
     }
@@ -191,13 +197,13 @@ public final class UpdateCost {
         return path.steps().contains(new PayloadPath.Each());
     }
 
-    /** Returns the number of words into which the word and prefix tokenizers split a text. */
+    /** Returns an upper bound on the number of words into which the word and prefix tokenizers split a text. */
     private static int countWords(String text) {
         int words = 0;
         boolean wasInWord = false;
         for (int index = 0; index < text.length(); index = text.offsetByCodePoints(index, 1)) {
             boolean isInWord = TextAnalysis.isAlphanumeric(text.codePointAt(index));
-            words += isInWord && !wasInWord ? 1 : 0;
+            words += (isInWord && !wasInWord) || TextAnalysis.isRadical(text.codePointAt(index)) ? 1 : 0;
             wasInWord = isInWord;
         }
         return words;

@@ -10,6 +10,7 @@ import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Bm25;
 import io.grape.model.GeoPoint;
@@ -337,7 +338,7 @@ class CodecTest {
                         json(
                                 "{hnsw_config: {m: 8}, metadata: {x: null, y: 2}, default_ef: 9, sparse_vectors: {w: {modifier: 'idf'}}}")));
         new Syntax<List<SchemaChange>>(
-                        tree -> LogDecoder.schemaChanges(Trees.toJson(tree)),
+                        tree -> LogDecoder.schemaChanges(Trees.toJson(tree), FeatureVersion.LATEST),
                         list -> Trees.fromJson(CatalogCodec.encodeChanges(list)))
                 .check(CatalogCodec.encodeChanges(changes), changes);
         CollectionSchema schema = SchemaCodec.decode(
@@ -393,7 +394,7 @@ class CodecTest {
     schema | {vectors: {size: 1, distance: 'Dot', datatype: 'turbo4'}} | BAD_REQUEST | turbo4
     schema | {vectors: {a: {size: 1, distance: 'Dot'}}, sparse_vectors: {a: {}}} | BAD_REQUEST | twice
     schema | {sparse_vectors: {'a/b': {}}} | VALIDATION_FAILED | "a/b"
-    schema | {payload_schema: {a: {type: 'text', tokenizer: 'multilingual'}}} | BAD_REQUEST | multilingual
+    schema | {payload_schema: {a: {type: 'text', tokenizer: 'multilingual', analysis_version: 1}}} | VALIDATION_FAILED | analysis_version
     schema | {sharding_method: 'custom'} | BAD_REQUEST | sharding_method
     schema | {strict_mode_config: {enabled: true}} | BAD_REQUEST | strict mode
     """)

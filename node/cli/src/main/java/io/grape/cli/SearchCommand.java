@@ -7,6 +7,9 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.json.Input;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.Trees;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
@@ -55,6 +58,12 @@ final class SearchCommand extends PointsCommand {
             paramLabel = "VECTOR",
             description = "Named vector to search. Default: the unnamed vector, or for --text the only sparse vector")
     private @Nullable String using;
+
+    @Option(
+            names = "--text-options",
+            paramLabel = "JSON",
+            description = "BM25 options with which the texts were stored, such as {\"tokenizer\": \"multilingual\"}")
+    private @Nullable String textOptions;
 
     @Option(names = "-k", defaultValue = "10", description = "Number of results. Default: ${DEFAULT-VALUE}")
     private int k;
@@ -120,6 +129,7 @@ final class SearchCommand extends PointsCommand {
         OptionRules rules = OptionRules.of(spec)
                 .excludes("--exact", "--ef")
                 .notNegative("--offset", "--ef")
+                .noEffectIf(target.text == null, "without --text", "--text-options")
                 .noEffectIf(minScore != null && minScore.isNaN(), "when it is NaN", "--min-score");
         if (k < 1) {
             throw new GrapeException(ErrorCode.INVALID_K, "-k is " + k + ", but must be at least 1");
@@ -176,7 +186,7 @@ final class SearchCommand extends PointsCommand {
     /** Returns null, after printing the reason, if {@code --id} has no stored vector. */
     private @Nullable Vector queryVector(CollectionClient collection, String vectorName) {
         if (target.id == null) {
-            return target.text != null ? Vector.text(target.text) : Vector.dense(Objects.requireNonNull(target.vector));
+            return target.text != null ? textVector(target.text) : Vector.dense(Objects.requireNonNull(target.vector));
         }
         List<Hit> found = collection.retrieve(RetrieveRequest.of(List.of(target.id))
                 .withPayload(PayloadSelector.NONE)
@@ -187,5 +197,28 @@ final class SearchCommand extends PointsCommand {
             err().println("grape: point " + target.id + reason + " in collection '" + name + "'");
         }
         return stored;
+    }
+
+    private Vector textVector(String text) {
+        if (textOptions == null) {
+            return Vector.text(text);
+        }
+        return JsonArguments.one("--text-options", textOptions, given -> {
+            Input.of(given)
+                    .allowOnly(
+                            "tokenizer",
+                            "language",
+                            "lowercase",
+                            "ascii_folding",
+                            "stopwords",
+                            "stemmer",
+                            "min_token_len",
+                            "max_token_len",
+                            "k",
+                            "b",
+                            "avg_len");
+            return PointCodec.decodeVector(
+                    Trees.object("options", given).put("text", text).put("model", "bm25"));
+        });
     }
 }

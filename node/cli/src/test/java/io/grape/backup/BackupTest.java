@@ -17,6 +17,7 @@ import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.CatalogCodec;
@@ -29,6 +30,7 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
@@ -159,6 +161,18 @@ class BackupTest {
                     .extracting(CollectionInfo::name)
                     .containsExactly("films", "empty");
         }
+    }
+
+    @Test
+    void textIndexesKeepTheirAnalysisVersions() throws IOException {
+        CollectionSchema schema = CollectionSchema.of(1, Metric.DOT)
+                .withIndex("old", PayloadIndex.text(TextAnalysis.DEFAULT.version(TextAnalysis.ORIGINAL_VERSION)))
+                .withIndex("new", IndexType.TEXT);
+        client.createCollection("texts", schema);
+        backUp();
+        dropAll();
+        cli(ExitCode.OK, "restore", directory, "--json", "-e", endpoint());
+        assertThat(client.collection("texts").schema().indexes()).isEqualTo(schema.indexes());
     }
 
     @Test

@@ -85,6 +85,13 @@ class DataCommandsTest {
     }
 
     @Test
+    void searchAnalyzesTextWithTheGivenOptions() {
+        assertThat(ids("search -c films --text 新款ＡＮＤＲＯＩＤ")).isEmpty();
+        assertThat(ids("search -c films --text 新款ＡＮＤＲＯＩＤ --text-options {'tokenizer':'multilingual'}"))
+                .containsExactly("2");
+    }
+
+    @Test
     void queryFusesOrdersAndGroups() {
         assertThat(ids("query -c films --where year<2000 {'query':{'fusion':'rrf'},'prefetch':[{'query':[0,0]},"
                         + "{'query':{'text':'android','model':'bm25'},'using':'words'}]}"))

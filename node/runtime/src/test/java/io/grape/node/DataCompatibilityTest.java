@@ -103,6 +103,8 @@ class DataCompatibilityTest {
         assertThat(films.count(field("n").between(10, 109)).points()).isEqualTo(100);
         assertThat(films.count(field("n").eq(1001)).points()).isOne();
         assertThat(films.count(field("title").text("film")).points()).isEqualTo(POINTS - 1);
+        // The original analysis ends a word at a combining mark.
+        assertThat(films.count(field("title").text("film\u0301")).points()).isEqualTo(POINTS - 1);
         assertThat(nearest(films, 50, 1)).isEqualTo(PointId.of(50));
         assertThat(nearest(films, -9, -9)).isEqualTo(PointId.of(LOGGED_ID));
 

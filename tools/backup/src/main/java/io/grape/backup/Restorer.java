@@ -57,6 +57,7 @@ final class Restorer {
                 String name = STAGING_PREFIX + hashOfName(entry);
                 client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
                 staged.add(client.createNewCollection(name, entry.definition().schema()));
+                checkIndexes(entry, staged.getLast());
                 load(entry, staged.getLast());
             }
             for (int i = 0; i < entries.size(); i++) {
@@ -76,6 +77,16 @@ final class Restorer {
                             + ". Some collections may have been restored, and their previous contents renamed to "
                             + REPLACED_PREFIX + "*; repeat the restore with --overwrite",
                     failure);
+        }
+    }
+
+    /** During an upgrade, a cluster gives new text indexes the analysis of the older release. */
+    private static void checkIndexes(Manifest.Entry entry, CollectionInfo created) {
+        if (!created.schema().indexes().equals(entry.definition().schema().indexes())) {
+            throw new GrapeException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the text indexes of '" + entry.definition().name()
+                            + "' need a later feature version; upgrade every node before restoring");
         }
     }
 

@@ -47,6 +47,8 @@ final class CollectionDescription {
                     .set("data_type", Trees.scalar(index.type()))
                     .put("points", collection.indexedPoints(path.toString()));
             ObjectNode params = SchemaCodec.encodeIndex(index);
+            // Qdrant's clients reject unknown members here.
+            params.remove(SchemaCodec.ANALYSIS_VERSION);
             if (params.size() > 1) {
                 entry.set("params", params);
             }

@@ -99,7 +99,8 @@ record NaiveFilter(Map<String, IndexType> indexes, NaiveCollection.Stored point,
         if (indexes.get(prefix + match.path()) != IndexType.TEXT) {
             List<String> parts =
                     match.mode() == Filter.TextMode.ANY ? List.of(match.text().split(" ")) : List.of(match.text());
-            return strings.stream().anyMatch(text -> parts.stream().anyMatch(text::contains));
+            return !match.text().isBlank()
+                    && strings.stream().anyMatch(text -> parts.stream().anyMatch(text::contains));
         }
         List<String> wanted = tokens(match.text());
         List<String> present = tokens(String.join(" ", strings));

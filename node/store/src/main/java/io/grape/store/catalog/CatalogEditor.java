@@ -8,6 +8,7 @@ import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;
 import java.util.ArrayList;
@@ -213,11 +214,16 @@ public final class CatalogEditor {
                 return false;
             }
         }
-        return actual.indexes().entrySet().containsAll(requested.indexes().entrySet())
+        return requested.indexes().entrySet().stream()
+                        .allMatch(index -> satisfies(actual.indexes().get(index.getKey()), index.getValue()))
                 && actual.metadata()
                         .properties()
                         .containsAll(requested.metadata().properties())
                 && (requested.defaultEf() == 0 || requested.defaultEf() == actual.defaultEf());
+    }
+
+    private static boolean satisfies(@Nullable PayloadIndex actual, PayloadIndex requested) {
+        return requested.replacing(actual).equals(actual);
     }
 
     private static String describe(CollectionSchema schema) {

@@ -94,7 +94,7 @@ public final class CompiledFilter {
         this.root = condition(filter, PathScope.ROOT);
     }
 
-    /** Compiles a filter for a read. Every filter is valid for every schema. */
+    /** Compiles a filter for a read. It fails only if a text condition has too many tokens. */
     public static CompiledFilter compile(Filter filter, CollectionSchema schema) {
         return compiler(schema, FeatureVersion.LATEST).apply(filter);
     }
@@ -304,6 +304,12 @@ public final class CompiledFilter {
         PayloadPath path = scope.resolve(text.path());
         PayloadIndex index = path == null ? null : schema.indexes().get(path);
         if (index == null || index.type() != IndexType.TEXT) {
+            if (text.text().codePoints().allMatch(TextAnalyzer::isWhitespace)) {
+                if (featureVersion >= FeatureVersion.RELEASE_0_3) {
+                    return _ -> false;
+                }
+                agreesWithIndexes = false;
+            }
             return anyString(TextConditions.substring(text));
         }
         agreesWithIndexes &= featureVersion >= TextAnalyzer.lastChange(index.analysis());

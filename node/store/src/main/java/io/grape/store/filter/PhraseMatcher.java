@@ -15,7 +15,9 @@ final class PhraseMatcher {
     /** Cost of comparing a token, apart from its characters, in the units of a work meter. */
     private static final int COMPARISON_COST = 32;
 
+    /** Kept only if the phrase is ambiguous, because it is large. */
     private final List<String> phrase;
+
     private final boolean prefixes;
     private final WorkMeter meter;
     private final Trie trie;
@@ -34,11 +36,11 @@ final class PhraseMatcher {
 
     /** @param phrase at least one token */
     PhraseMatcher(List<String> phrase, boolean prefixes, WorkMeter meter) {
-        this.phrase = phrase;
         this.prefixes = prefixes;
         this.meter = meter;
         trie = new Trie(phrase);
         isAmbiguous = prefixes && trie.hasNestedWords();
+        this.phrase = isAmbiguous ? phrase : List.of();
         words = phrase.stream().mapToInt(this::wordOf).toArray();
         failure = new int[words.length];
         for (int length = 2; length < words.length; length++) {

@@ -40,7 +40,7 @@ final class TextConditions {
      * passes once they meet the condition. A query without tokens matches nothing.
      */
     static Supplier<Predicate<String>> tokens(Filter.MatchText condition, TextAnalyzer analyzer, WorkMeter meter) {
-        List<String> query = analyzer.queryTokens(condition.text());
+        List<String> query = analyzer.conditionTokens(condition);
         boolean prefixes = analyzer.matchesPrefixes();
         if (query.isEmpty()) {
             return () -> _ -> false;

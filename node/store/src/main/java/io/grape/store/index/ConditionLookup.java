@@ -95,7 +95,7 @@ final class ConditionLookup {
 
     private Matches text(Filter.MatchText text) throws IOException {
         TextAnalyzer analyzer = new TextAnalyzer(field.analysis());
-        List<String> tokens = analyzer.queryTokens(text.text());
+        List<String> tokens = analyzer.conditionTokens(text);
         if (text.mode() == Filter.TextMode.ANY || tokens.size() <= 1) {
             return terms(tokens, analyzer.matchesPrefixes());
         }

@@ -16,6 +16,7 @@ import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorSpec;
 import io.grape.store.catalog.CatalogCost;
@@ -23,7 +24,9 @@ import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.text.AnalysisVersions;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Handles the requests that change the catalog. Whether a change fits the catalog is checked only when the entry is
@@ -40,9 +43,34 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     /** A decoded request. */
     private interface Edit {
         void applyTo(CatalogEditor editor);
+
+        /** Returns the payload indexes that the request defines. */
+        default Stream<PayloadIndex> indexes() {
+            return Stream.empty();
+        }
+    }
+
+    private record Create(String name, CollectionSchema schema, boolean mustBeNew) implements Edit {
+        @Override
+        public Stream<PayloadIndex> indexes() {
+            return schema.indexes().values().stream();
+        }
+
+        @Override
+        public void applyTo(CatalogEditor editor) {
+            editor.create(name, schema, mustBeNew);
+        }
     }
 
     private record Alter(int collectionId, List<SchemaChange> changes) implements Edit {
+        @Override
+        public Stream<PayloadIndex> indexes() {
+            return changes.stream()
+                    .flatMap(change -> change instanceof SchemaChange.CreateIndex create
+                            ? Stream.of(create.index())
+                            : Stream.empty());
+        }
+
         @Override
         public void applyTo(CatalogEditor editor) {
             editor.alter(collectionId, changes);
@@ -53,7 +81,8 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
-            Edit edit = decode(request, limits.node().maxDimension());
+            Edit edit = decode(request, limits.node().maxDimension(), FeatureVersion.LATEST);
+            edit.indexes().forEach(index -> AnalysisVersions.checkIndex(index, state.featureVersion()));
             CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
@@ -79,7 +108,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         CatalogEntry entry;
         try {
             // The configured maximum may differ between replicas, so only the leader checks it.
-            decode(request, Vector.MAX_DIMENSION).applyTo(editor);
+            decode(request, Vector.MAX_DIMENSION, state.featureVersion()).applyTo(editor);
             entry = editor.finish();
             if (entry != null && state.featureVersion() >= FeatureVersion.RELEASE_0_3) {
                 CatalogCost.checkValues(state.catalog(), entry);
@@ -95,16 +124,16 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         outcome.effects().record(index, entry != null);
     }
 
-    private static Edit decode(RequestView request, int maxDimension) {
+    private static Edit decode(RequestView request, int maxDimension, int featureVersion) {
         int id = request.collectionId();
         return switch (request.operation()) {
             case CREATE_COLLECTION -> {
                 CreateCollectionDecoder create = request.decode(new CreateCollectionDecoder());
                 String name = create.name();
                 Names.checkCollection(name);
-                CollectionSchema schema = LogDecoder.schema(create.schema());
+                CollectionSchema schema = LogDecoder.schema(create.schema(), featureVersion);
                 schema.columns().forEach(column -> checkDimension(column.spec(), maxDimension));
-                yield editor -> editor.create(name, schema, create.mustBeNew() == BooleanType.TRUE);
+                yield new Create(name, schema, create.mustBeNew() == BooleanType.TRUE);
             }
             case DROP_COLLECTION -> editor -> editor.drop(id);
             case RENAME_COLLECTION -> {
@@ -114,7 +143,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             }
             case ALTER_COLLECTION -> {
                 List<SchemaChange> changes = LogDecoder.schemaChanges(
-                        request.decode(new AlterCollectionDecoder()).changes());
+                        request.decode(new AlterCollectionDecoder()).changes(), featureVersion);
                 for (SchemaChange change : changes) {
                     if (change instanceof SchemaChange.AddVector add) {
                         checkDimension(add.spec(), maxDimension);

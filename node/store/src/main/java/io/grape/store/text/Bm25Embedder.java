@@ -3,6 +3,7 @@ package io.grape.store.text;
 import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.ModelException;
+import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import java.util.Arrays;
 import java.util.List;
@@ -29,10 +30,10 @@ public final class Bm25Embedder {
      */
     public static Vector.Sparse document(Vector.Text text, int featureVersion) {
         Bm25 options = text.options();
-        TextAnalyzer analyzer = new TextAnalyzer(options.analysis(), featureVersion);
+        TextAnalyzer analyzer = analyzer(options, featureVersion);
         // A map of counts would take ten times the heap for the million prefixes that a text can have.
         IntStream.Builder occurrences = IntStream.builder();
-        for (String token : analyzer.documentTokens(text.text())) {
+        analyzer.anyDocumentToken(text.text(), token -> {
             occurrences.add(indexOf(token));
             if (analyzer.matchesPrefixes()) {
                 int longest = Math.min(MAX_PREFIX_LENGTH, token.codePointCount(0, token.length()) - 1);
@@ -40,7 +41,8 @@ public final class Bm25Embedder {
                     occurrences.add(indexOf(token.substring(0, token.offsetByCodePoints(0, length))));
                 }
             }
-        }
+            return false;
+        });
         int[] sorted = occurrences.build().toArray();
         Arrays.sort(sorted);
         double saturation = options.k() * (1 - options.b() + options.b() * sorted.length / options.averageLength());
@@ -63,12 +65,21 @@ public final class Bm25Embedder {
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
     public static Vector.Sparse query(Vector.Text text) {
-        List<String> tokens = new TextAnalyzer(text.options().analysis()).queryTokens(text.text());
+        List<String> tokens = analyzer(text.options(), FeatureVersion.LATEST).queryTokens(text.text());
         int[] indices = distinct(
                 tokens.stream().mapToInt(Bm25Embedder::indexOf).sorted().toArray());
         float[] weights = new float[indices.length];
         Arrays.fill(weights, 1);
         return Vector.sparse(indices, weights);
+    }
+
+    /** Stored vectors do not record their analysis, so each tokenizer keeps the version that introduced it. */
+    private static TextAnalyzer analyzer(Bm25 options, int featureVersion) {
+        int version = switch (options.analysis().tokenizer()) {
+            case WORD, WHITESPACE, PREFIX -> TextAnalysis.ORIGINAL_VERSION;
+            case MULTILINGUAL -> TextAnalysis.UNICODE_VERSION;
+        };
+        return new TextAnalyzer(options.analysis().version(version), featureVersion);
     }
 
     private static int indexOf(String token) {

@@ -1,7 +1,9 @@
 package io.grape.store.text;
 
 import io.grape.codecs.FeatureVersion;
+import io.grape.model.ModelException;
 import io.grape.model.TextAnalysis;
+import io.grape.model.filter.Filter;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -10,6 +12,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.lucene.analysis.CharArraySet;
 import org.apache.lucene.analysis.CharacterUtils;
 import org.apache.lucene.analysis.FilteringTokenFilter;
@@ -24,8 +29,11 @@ import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 import org.apache.lucene.analysis.util.CharTokenizer;
 
 /**
- * Splits text into tokens, and applies ASCII folding, lower-casing, stop words, stemming and length limits, in that
- * order. Not thread-safe.
+ * Splits text into words, and applies folding, stop words, stemming and length limits, in that order. Each {@linkplain
+ * TextAnalysis#version() version} has its own rules for the first three steps. Not thread-safe.
+ *
+ * <p>With the multilingual tokenizer, a run of Chinese, Japanese or Korean characters is stored as its characters and their
+ * adjacent pairs, and is searched for by its pairs. Unlike a dictionary, this finds a word in any context.
  *
  * <p>With the prefix tokenizer, a document token stands for all of its prefixes. They are not expanded, because their
  * total length is quadratic.
@@ -37,10 +45,13 @@ public final class TextAnalyzer {
     /** In chars. Some stemmers take quadratic time, because they move the rest of the word for each replacement. */
     private static final int MAX_STEMMED_LENGTH = 1024;
 
+    /** Bounds the heap for a query. Only the multilingual tokenizer can exceed it, because it needs no separators. */
+    private static final int MAX_QUERY_TOKENS = TextAnalysis.MAX_TEXT_LENGTH / 2;
+
     private final TextAnalysis options;
     private final int maxStemmedLength;
     private final Chain documents;
-    private final Chain queries;
+    private final Chain withStopwords;
 
     private record Chain(Tokenizer source, TokenStream result) {}
 
@@ -54,8 +65,7 @@ public final class TextAnalyzer {
         this.options = options;
         this.maxStemmedLength = featureVersion >= FeatureVersion.RELEASE_0_3 ? MAX_STEMMED_LENGTH : Integer.MAX_VALUE;
         this.documents = chain(true);
-        // As a prefix, "the" must find "theory" even if it is a stop word.
-        this.queries = matchesPrefixes() ? chain(false) : documents;
+        this.withStopwords = matchesPrefixes() ? chain(false) : documents;
     }
 
     /** Returns the last feature version that changed the tokens for the given options. */
@@ -70,17 +80,37 @@ public final class TextAnalyzer {
 
     /** Returns the tokens of stored text, in order. */
     public List<String> documentTokens(String text) {
-        return tokens(documents, text);
+        List<String> tokens = new ArrayList<>();
+        anyDocumentToken(text, token -> !tokens.add(token));
+        return tokens;
     }
 
     /** Tests the tokens of stored text in order, without collecting them, and returns whether one passed. */
     public boolean anyDocumentToken(String text, Predicate<String> test) {
-        return anyToken(documents, text, test);
+        return anyToken(documents, text, true, test);
     }
 
-    /** Returns the tokens of a query, in order. */
+    /**
+     * Returns the tokens of a query, in order.
+     *
+     * @throws ModelException if there are too many
+     */
     public List<String> queryTokens(String text) {
-        return tokens(queries, text);
+        return queryTokens(text, false);
+    }
+
+    private List<String> queryTokens(String text, boolean isPhrase) {
+        if (options.version() == TextAnalysis.ORIGINAL_VERSION) {
+            return collect(withStopwords, text, isPhrase);
+        }
+        List<String> tokens = collect(documents, text, isPhrase);
+        // As a prefix, "the" must find "theory" even if it is a stop word. But "the cat" must find itself.
+        return tokens.isEmpty() && matchesPrefixes() ? collect(withStopwords, text, isPhrase) : tokens;
+    }
+
+    /** Like {@link #queryTokens(String)}, but the tokens of a phrase are adjacent among those of a text that contains it. */
+    public List<String> conditionTokens(Filter.MatchText condition) {
+        return queryTokens(condition.text(), condition.mode() == Filter.TextMode.PHRASE);
     }
 
     /** Returns whether a code point has the Unicode property White_Space. */
@@ -88,16 +118,15 @@ public final class TextAnalyzer {
         return Character.isSpaceChar(codePoint) || (codePoint >= '\t' && codePoint <= '\r') || codePoint == 0x85;
     }
 
-    private List<String> tokens(Chain chain, String text) {
+    private List<String> collect(Chain chain, String text, boolean withUnigrams) {
         List<String> tokens = new ArrayList<>();
-        anyToken(chain, text, token -> {
-            tokens.add(token);
-            return false;
-        });
+        if (anyToken(chain, text, withUnigrams, token -> tokens.add(token) && tokens.size() > MAX_QUERY_TOKENS)) {
+            throw ModelException.invalid("the query text has more than " + MAX_QUERY_TOKENS + " tokens; shorten it");
+        }
         return tokens;
     }
 
-    private boolean anyToken(Chain chain, String text, Predicate<String> test) {
+    private boolean anyToken(Chain chain, String text, boolean withUnigrams, Predicate<String> test) {
         chain.source().setReader(new StringReader(text));
         try (TokenStream stream = chain.result()) {
             CharTermAttribute term = stream.getAttribute(CharTermAttribute.class);
@@ -105,7 +134,11 @@ public final class TextAnalyzer {
             while (stream.incrementToken()) {
                 String token = term.toString();
                 int length = token.codePointCount(0, token.length());
-                if (length > options.maxTokenLength()) {
+                if (isMultilingual() && length > 0 && ScriptFilter.isCjk(token.codePointAt(0))) {
+                    if (anyGram(token, withUnigrams || length == 1, test)) {
+                        return true;
+                    }
+                } else if (length > options.maxTokenLength()) {
                     if (matchesPrefixes()
                             && test.test(token.substring(0, token.offsetByCodePoints(0, options.maxTokenLength())))) {
                         return true;
@@ -121,7 +154,47 @@ public final class TextAnalyzer {
         return false;
     }
 
+    private static boolean anyGram(String run, boolean withUnigrams, Predicate<String> test) {
+        int previous = -1;
+        for (int start = 0; start < run.length(); ) {
+            int end = run.offsetByCodePoints(start, 1);
+            if ((previous >= 0 && test.test(run.substring(previous, end)))
+                    || (withUnigrams && test.test(run.substring(start, end)))) {
+                return true;
+            }
+            previous = start;
+            start = end;
+        }
+        return false;
+    }
+
+    private boolean isMultilingual() {
+        return options.tokenizer() == TextAnalysis.Tokenizer.MULTILINGUAL;
+    }
+
     private Chain chain(boolean dropsStopwords) {
+        return options.version() == TextAnalysis.ORIGINAL_VERSION
+                ? originalChain(dropsStopwords)
+                : unicodeChain(dropsStopwords);
+    }
+
+    private Chain unicodeChain(boolean dropsStopwords) {
+        WordFolder folder = new WordFolder(options);
+        Tokenizer source = new WordTokenizer(options.tokenizer() == TextAnalysis.Tokenizer.WHITESPACE);
+        TokenStream stream = new RewriteFilter(source, folder::fold);
+        stream = isMultilingual() ? new ScriptFilter(stream) : stream;
+        Set<String> stopwords = Stream.concat(
+                        options.stopwordLanguages().stream().distinct().flatMap(name -> Stopwords.of(name).stream()),
+                        options.stopwords().stream())
+                .map(word -> folder.mergeDotlessI(folder.fold(word)))
+                .collect(Collectors.toSet());
+        if (dropsStopwords && !stopwords.isEmpty()) {
+            stream = new RewriteFilter(stream, word -> stopwords.contains(folder.mergeDotlessI(word)) ? "" : word);
+        }
+        return new Chain(source, new RewriteFilter(stem(stream), folder::mergeDotlessI));
+    }
+
+    private Chain originalChain(boolean dropsStopwords) {
         boolean splitAtWhitespace = options.tokenizer() == TextAnalysis.Tokenizer.WHITESPACE;
         Tokenizer source = new CharTokenizer(TokenStream.DEFAULT_TOKEN_ATTRIBUTE_FACTORY, MAX_WORD_LENGTH) {
             @Override
@@ -132,12 +205,15 @@ public final class TextAnalyzer {
         TokenStream stream = options.asciiFolding() ? new ASCIIFoldingFilter(source) : source;
         stream = options.lowercase() ? new LowerCaseFilter(stream) : stream;
         stream = dropsStopwords ? dropStopwords(stream) : stream;
+        return new Chain(source, stem(stream));
+    }
+
+    private TokenStream stem(TokenStream stream) {
         String language = options.stemmer();
-        if (language != null) {
-            stream = new SnowballFilter(
-                    protectLongWords(stream), Character.toUpperCase(language.charAt(0)) + language.substring(1));
-        }
-        return new Chain(source, stream);
+        return language == null
+                ? stream
+                : new SnowballFilter(
+                        protectLongWords(stream), Character.toUpperCase(language.charAt(0)) + language.substring(1));
     }
 
     private TokenStream protectLongWords(TokenStream stream) {
@@ -169,5 +245,23 @@ public final class TextAnalyzer {
         char[] chars = word.toCharArray();
         CharacterUtils.toLowerCase(chars, 0, chars.length);
         return new String(chars);
+    }
+
+    /** Replaces each token, and drops those that become empty. */
+    private static final class RewriteFilter extends FilteringTokenFilter {
+        private final CharTermAttribute term = addAttribute(CharTermAttribute.class);
+        private final UnaryOperator<String> rewrite;
+
+        RewriteFilter(TokenStream input, UnaryOperator<String> rewrite) {
+            super(input);
+            this.rewrite = rewrite;
+        }
+
+        @Override
+        protected boolean accept() {
+            String rewritten = rewrite.apply(term.toString());
+            term.setEmpty().append(rewritten);
+            return !rewritten.isEmpty();
+        }
     }
 }

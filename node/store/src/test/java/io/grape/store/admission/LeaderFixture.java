@@ -68,6 +68,10 @@ final class LeaderFixture implements AutoCloseable {
         return apply(new Requests().create(1, ++sequence, name, schema));
     }
 
+    CollectionSchema schema(String name) {
+        return replica.machine.catalog().byName(name).schema();
+    }
+
     void activate(int featureVersion) {
         ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
         replica.apply(

@@ -23,16 +23,18 @@ final class GoldenTokens {
 
     /** Writes the golden file at the given path. Run it with the classes of the release. */
     public static void main(String[] paths) throws IOException {
-        Files.write(Path.of(paths[0]), describe(TextAnalyzer::new));
+        Files.write(Path.of(paths[0]), describe(List.of(TextAnalysis.Tokenizer.values()), TextAnalyzer::new));
     }
 
-    static List<String> describe(Function<TextAnalysis, TextAnalyzer> analyzers) throws IOException {
+    static List<String> describe(
+            List<TextAnalysis.Tokenizer> tokenizers, Function<TextAnalysis, TextAnalyzer> analyzers)
+            throws IOException {
         // The JDK supplies the character classes and case mappings. Later planes have no letters.
         String unicode =
                 IntStream.range(0, 0x40000).mapToObj(Character::toString).collect(Collectors.joining(" "));
         List<String> lines = new ArrayList<>();
-        for (String tokenizer : List.of("WORD", "WHITESPACE", "PREFIX")) {
-            TextAnalysis base = TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.valueOf(tokenizer));
+        for (TextAnalysis.Tokenizer tokenizer : tokenizers) {
+            TextAnalysis base = TextAnalysis.DEFAULT.tokenizer(tokenizer);
             Map<String, TextAnalysis> variants = Map.of(
                     "default",
                     base,

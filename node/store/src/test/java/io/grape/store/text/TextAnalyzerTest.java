@@ -1,10 +1,12 @@
 package io.grape.store.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
+import io.grape.model.TextAnalysis.Tokenizer;
 import io.grape.model.Vector;
 import io.grape.store.testing.GoldenFiles;
 import java.io.IOException;
@@ -14,24 +16,24 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class TextAnalyzerTest {
-    private static final TextAnalysis DEFAULT = TextAnalysis.DEFAULT;
+    private static final TextAnalysis ORIGINAL = TextAnalysis.DEFAULT.version(TextAnalysis.ORIGINAL_VERSION);
 
     @Test
     void appliesEachOption() {
         String text = "The Café's\u00a0running, m²";
-        assertThat(tokens(DEFAULT, text)).isEqualTo("the café s running m²");
-        assertThat(tokens(DEFAULT.lowercase(false).asciiFolding(true), text)).isEqualTo("The Cafe s running m2");
-        assertThat(tokens(DEFAULT.tokenizer(TextAnalysis.Tokenizer.WHITESPACE), text))
+        assertThat(tokens(ORIGINAL, text)).isEqualTo("the café s running m²");
+        assertThat(tokens(ORIGINAL.lowercase(false).asciiFolding(true), text)).isEqualTo("The Cafe s running m2");
+        assertThat(tokens(ORIGINAL.tokenizer(TextAnalysis.Tokenizer.WHITESPACE), text))
                 .isEqualTo("the café's running, m²");
-        assertThat(tokens(DEFAULT.minTokenLength(3).maxTokenLength(4), text)).isEqualTo("the café");
+        assertThat(tokens(ORIGINAL.minTokenLength(3).maxTokenLength(4), text)).isEqualTo("the café");
         assertThat(tokens(TextAnalysis.language("english").stopwords(List.of("CAFÉ")), text))
-                .isEqualTo("run m²");
-        assertThat(tokens(DEFAULT, "x".repeat(5000))).isEqualTo("x".repeat(5000));
+                .isEqualTo("run m2");
+        assertThat(tokens(ORIGINAL, "x".repeat(5000))).isEqualTo("x".repeat(5000));
     }
 
     @Test
     void prefixQueriesKeepStopWordsAndAreTruncated() {
-        var analyzer = new TextAnalyzer(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX)
+        var analyzer = new TextAnalyzer(ORIGINAL.tokenizer(TextAnalysis.Tokenizer.PREFIX)
                 .stopwords(List.of("the"))
                 .maxTokenLength(4));
         assertThat(analyzer.documentTokens("the theory")).containsExactly("theo");
@@ -70,7 +72,7 @@ class TextAnalyzerTest {
         assertThat(Bm25Embedder.document(Vector.text("the"), FeatureVersion.LATEST)
                         .indices())
                 .isEmpty();
-        Bm25 prefixes = Bm25.DEFAULT.analysis(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX));
+        Bm25 prefixes = Bm25.DEFAULT.analysis(ORIGINAL.tokenizer(TextAnalysis.Tokenizer.PREFIX));
         assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes), FeatureVersion.LATEST)
                         .indices())
                 .hasSize(4)
@@ -81,20 +83,62 @@ class TextAnalyzerTest {
         return String.join(" ", new TextAnalyzer(options).documentTokens(text));
     }
 
-    /** Apply uses these tokens. If an upgrade of Lucene or the JDK changes them, older entries still need the old ones. */
+    /** Apply uses these tokens. If an upgrade of Lucene, ICU or the JDK changes them, older entries still need the old ones. */
     @Test
     void tokensOfAReleaseNeverChange() throws IOException {
-        assertThat(GoldenTokens.describe(options -> new TextAnalyzer(options, FeatureVersion.MAINTENANCE)))
+        assertThat(GoldenTokens.describe(
+                        List.of(Tokenizer.WORD, Tokenizer.WHITESPACE, Tokenizer.PREFIX),
+                        options -> new TextAnalyzer(
+                                options.version(TextAnalysis.ORIGINAL_VERSION), FeatureVersion.MAINTENANCE)))
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-0.2.0.txt"));
+        assertThat(GoldenTokens.describe(
+                        List.of(Tokenizer.values()),
+                        options -> new TextAnalyzer(
+                                options.version(TextAnalysis.UNICODE_VERSION), FeatureVersion.RELEASE_0_3)))
+                .containsExactlyElementsOf(GoldenFiles.lines("tokens-0.3.0.txt"));
     }
 
     @Test
     void veryLongWordIsStemmedOnlyInOldEntries() {
-        TextAnalysis german = TextAnalysis.language("german");
+        TextAnalysis german = TextAnalysis.language("german").version(TextAnalysis.ORIGINAL_VERSION);
         String word = "ß".repeat(1_025);
 
         assertThat(new TextAnalyzer(german).documentTokens(word + " Bücher")).containsExactly(word, "buch");
         assertThat(new TextAnalyzer(german, FeatureVersion.MAINTENANCE).documentTokens(word))
                 .containsExactly("ss".repeat(1_025));
+    }
+
+    /** Like the golden files, these tokens must never change. They depend on ICU's dictionaries. */
+    @Test
+    void multilingualTokenizerSplitsUnspacedText() {
+        TextAnalysis multilingual = TextAnalysis.DEFAULT.tokenizer(Tokenizer.MULTILINGUAL);
+        assertThat(tokens(multilingual, "新款USB充电器")).isEqualTo("新 新款 款 usb 充 充电 电 电器 器");
+        assertThat(tokens(multilingual, "ฉันชอบดื่มน้ำทุกวัน")).isEqualTo("ฉัน ชอบ ดื่ม น้ำ ทุก วัน");
+        assertThat(tokens(multilingual, "ພາສາລາວ ផ្ទះស្កឹមស្កៃបីបួនខ្នងនេះ"))
+                .isEqualTo("ພາສາ ລາວ ផ្ទះ ស្កឹមស្កៃ បី បួន ខ្នង នេះ");
+    }
+
+    @Test
+    void bm25NormalizesOnlyWithTheMultilingualTokenizer() {
+        for (Tokenizer tokenizer : Tokenizer.values()) {
+            Bm25 options = Bm25.DEFAULT.analysis(TextAnalysis.DEFAULT.tokenizer(tokenizer));
+            Vector.Text composed = new Vector.Text("crème", options);
+            Vector.Text decomposed = new Vector.Text("cre\u0300me", options);
+            assertThat(Bm25Embedder.query(composed).equals(Bm25Embedder.query(decomposed)))
+                    .isEqualTo(Bm25Embedder.document(composed, FeatureVersion.LATEST)
+                            .equals(Bm25Embedder.document(decomposed, FeatureVersion.LATEST)))
+                    .isEqualTo(tokenizer == Tokenizer.MULTILINGUAL);
+        }
+    }
+
+    @Test
+    void hostileTextHasBoundedTokens() {
+        TextAnalyzer analyzer = new TextAnalyzer(TextAnalysis.DEFAULT.tokenizer(Tokenizer.MULTILINGUAL));
+        assertThat(analyzer.documentTokens("x" + "\u0301\u0316".repeat(10_000)))
+                .singleElement()
+                .asString()
+                .hasSize(31);
+        assertThat(analyzer.documentTokens("\ufdfa")).containsExactly("\ufdfa");
+        assertThatThrownBy(() -> analyzer.queryTokens("中".repeat(600_000))).hasMessageContaining("500000 tokens");
     }
 }
