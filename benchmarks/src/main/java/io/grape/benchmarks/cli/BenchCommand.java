@@ -14,6 +14,7 @@ import io.grape.benchmarks.stores.StoresBenchmark;
 import io.grape.benchmarks.streaming.StreamingBenchmark;
 import io.grape.benchmarks.system.IsolationBenchmark;
 import io.grape.benchmarks.system.SystemBenchmark;
+import io.grape.benchmarks.text.Bm25Benchmark;
 import io.grape.benchmarks.vectors.VectorsBenchmark;
 import picocli.CommandLine.Command;
 
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             AllCommand.class,
             BalanceBenchmark.class,
+            Bm25Benchmark.class,
             CapacityBenchmark.class,
             CompareCommand.class,
             EmbedCommand.class,

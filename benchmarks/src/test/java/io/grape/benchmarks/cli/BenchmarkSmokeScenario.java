@@ -111,6 +111,13 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
+    void bm25ScoresAgreeWithLucene() throws Exception {
+        assertThat(bench("bm25 --quick --work WORK").tableValue("4 words", "ratio"))
+                .isPositive()
+                .isFinite();
+    }
+
+    @Test
     void filteredReachesRecallWithEveryEngine() throws Exception {
         CommandResult result = bench("filtered --quick --set random-8 --rows 256 --work WORK");
 

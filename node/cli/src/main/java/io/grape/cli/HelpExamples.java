@@ -73,6 +73,7 @@ final class HelpExamples {
             Map.entry(
                     "grape bench streaming",
                     List.of("grape bench streaming --quick", "grape bench streaming --systems grape,redis")),
+            Map.entry("grape bench bm25", List.of("grape bench bm25 --texts 200000")),
             Map.entry("grape bench filtered", List.of("grape bench filtered --set glove-100,minilm-384")),
             Map.entry("grape bench isolation", List.of("grape bench isolation --quick", "grape bench isolation")),
             Map.entry("grape bench compare", List.of("grape bench compare old.json new.json --fail-over 1.2")),

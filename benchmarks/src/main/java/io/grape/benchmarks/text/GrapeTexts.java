@@ -1,0 +1,108 @@
+package io.grape.benchmarks.text;
+
+import io.grape.codecs.FeatureVersion;
+import io.grape.model.Bm25;
+import io.grape.model.TextAnalysis;
+import io.grape.model.Vector;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorSpec;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageResult;
+import io.grape.store.index.PayloadIndexer;
+import io.grape.store.index.PayloadSearcher;
+import io.grape.store.index.StoreIndex;
+import io.grape.store.stage.StageContext;
+import io.grape.store.stage.StageExecutor;
+import io.grape.store.text.Bm25Embedder;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** A store with a BM25 vector, indexed in the background and queried as in a node. */
+final class GrapeTexts implements TextEngine {
+    private static final String VECTOR = "words";
+    private static final CollectionSchema SCHEMA = CollectionSchema.empty().withVector(VECTOR, VectorSpec.bm25());
+    private static final Column COLUMN = Column.sparse(0);
+    private static final int BATCH = 1_000;
+    private static final long BUDGET_BYTES = 32L << 30;
+    private static final long POLL_INTERVAL_NS = 10_000_000;
+
+    private final PayloadIndexer indexer = new PayloadIndexer(0);
+    private final Row row = new Row();
+    private final Bm25 options;
+    private final PointStore store;
+    private final StoreIndex index;
+    private final StoreView view;
+
+    private GrapeTexts(PointStore store, Bm25 options) {
+        this.store = store;
+        this.options = options;
+        this.index = indexer.indexFor(store, corruption -> {
+            throw corruption;
+        });
+        this.view = store.newView();
+        index.define(SCHEMA);
+    }
+
+    static GrapeTexts create(Path directory, double averageLength) {
+        return new GrapeTexts(
+                PointStore.open(PointStoreConfig.of(directory, List.of(COLUMN), BUDGET_BYTES)),
+                Bm25.DEFAULT.analysis(TextAnalysis.DEFAULT).averageLength(averageLength));
+    }
+
+    @Override
+    public void add(int id, String text) {
+        Vector.Sparse vector = Bm25Embedder.document(new Vector.Text(text, options), FeatureVersion.LATEST);
+        store.put(row.reset(0, id, 1).putSparse(COLUMN, vector.indices(), vector.values()));
+        if (id % BATCH == 0) {
+            store.publish();
+        }
+    }
+
+    @Override
+    public void delete(int id) {
+        store.delete(0, id);
+    }
+
+    @Override
+    public void refresh() {
+        store.publish();
+        while (index.pendingRows() > 0) {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+        }
+    }
+
+    @Override
+    public double[] search(String words, int limit) {
+        QueryRequest request = QueryRequest.nearest(new Vector.Text(words, options))
+                .using(VECTOR)
+                .limit(limit)
+                .withPayload(PayloadSelector.NONE);
+        try (PayloadSearcher searcher = index.searcher(view.begin(), SCHEMA, WorkMeter.UNLIMITED)) {
+            StageContext context = new StageContext(view, SCHEMA, searcher, WorkMeter.UNLIMITED, true);
+            var result = (StageResult.Points)
+                    new StageExecutor(context, limit, Integer.MAX_VALUE, _ -> {}).execute(Stage.Points.of(request));
+            return result.hits().stream()
+                    .mapToDouble(hit -> hit.score() / (options.k() + 1))
+                    .toArray();
+        } finally {
+            view.end();
+        }
+    }
+
+    @Override
+    public void close() {
+        view.close();
+        index.discard();
+        indexer.close();
+        store.close();
+    }
+}
