@@ -20,18 +20,18 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.tokenattributes.BytesTermAttribute;
-import org.apache.lucene.analysis.tokenattributes.PayloadAttribute;
+import org.apache.lucene.analysis.tokenattributes.TermFrequencyAttribute;
 import org.apache.lucene.document.BinaryPoint;
 import org.apache.lucene.document.DoublePoint;
 import org.apache.lucene.document.Field;
 import org.apache.lucene.document.FieldType;
+import org.apache.lucene.document.FloatPoint;
 import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.index.IndexOptions;
 import org.apache.lucene.index.IndexableField;
 import org.apache.lucene.util.AttributeFactory;
-import org.apache.lucene.util.BitUtil;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.StringHelper;
 import org.apache.lucene.util.Version;
@@ -41,13 +41,13 @@ import tools.jackson.databind.JsonNode;
  * Converts rows to Lucene documents. Not thread-safe.
  *
  * <table>
- * <caption>Document format, version 1</caption>
+ * <caption>Document format, version 2</caption>
  * <tr><th>Field</th><th>Content</th></tr>
  * <tr><td>{@code row}</td><td>Row number, as a point and as a doc value</td></tr>
  * <tr><td>{@code fingerprint}</td><td>Doc value; see {@link #fingerprint}</td></tr>
  * <tr><td>{@code flags}</td><td>A term for each {@link Flag} of each field</td></tr>
  * <tr><td>One per payload index</td><td>Distinct terms, {@link NumberKey} points, or (lat, lon) double points</td></tr>
- * <tr><td>One per sparse column</td><td>A term per index, with the little-endian weight as its payload</td></tr>
+ * <tr><td>Per {@link SparseField}</td><td>A term per index, with the weight as its frequency; the largest weight as a point</td></tr>
  * </table>
  */
 final class DocumentBuilder {
@@ -60,9 +60,9 @@ final class DocumentBuilder {
      */
     private static final int MAX_VALUES = 1 << 16;
 
-    private static final int FORMAT_VERSION = 1;
+    private static final int FORMAT_VERSION = 2;
     private static final FieldType TOKENS = streamType(IndexOptions.DOCS);
-    private static final FieldType WEIGHTS = streamType(IndexOptions.DOCS_AND_FREQS_AND_POSITIONS);
+    private static final FieldType WEIGHTS = streamType(IndexOptions.DOCS_AND_CUSTOM_FREQS);
 
     private final IndexLayout layout;
     private final long layoutHash;
@@ -194,14 +194,31 @@ final class DocumentBuilder {
         addFlag(name, Flag.MISSING, !row.has(column.id()));
         int[] indices = row.sparseIndices(column);
         float[] weights = row.sparseWeights(column);
-        BytesRef weight = new BytesRef(new byte[Float.BYTES]);
-        TermStream stream = streams.computeIfAbsent(name, _ -> new TermStream());
-        stream.set(indices.length, i -> {
-            BitUtil.VH_LE_FLOAT.set(weight.bytes, 0, weights[i]);
-            stream.term.setBytesRef(IndexLayout.sparseTerm(indices[i]));
-            stream.payload.setPayload(weight);
+        for (SparseField field : SparseField.of(column.id())) {
+            addWeights(field, indices, weights);
+        }
+    }
+
+    private void addWeights(SparseField field, int[] indices, float[] weights) {
+        int[] positions = new int[weights.length];
+        int count = 0;
+        float maximum = 0;
+        for (int i = 0; i < weights.length; i++) {
+            if (field.holds(weights[i])) {
+                positions[count++] = i;
+                maximum = Math.max(maximum, Math.abs(weights[i]));
+            }
+        }
+        if (count == 0) {
+            return;
+        }
+        TermStream stream = streams.computeIfAbsent(field.name(), _ -> new TermStream());
+        stream.set(count, i -> {
+            stream.term.setBytesRef(IndexLayout.sparseTerm(indices[positions[i]]));
+            stream.frequency.setTermFrequency(SparseField.frequency(weights[positions[i]]));
         });
-        document.add(new Field(name, stream, WEIGHTS));
+        document.add(new Field(field.name(), stream, WEIGHTS));
+        document.add(new FloatPoint(field.maximumName(), maximum));
     }
 
     private void addFlag(String name, Flag flag, boolean applies) {
@@ -221,7 +238,7 @@ final class DocumentBuilder {
     /** Passes prepared terms to Lucene. */
     private static final class TermStream extends TokenStream {
         final BytesTermAttribute term = addAttribute(BytesTermAttribute.class);
-        final PayloadAttribute payload = addAttribute(PayloadAttribute.class);
+        final TermFrequencyAttribute frequency = addAttribute(TermFrequencyAttribute.class);
         private IntConsumer setAttributes = _ -> {};
         private int remaining;
 

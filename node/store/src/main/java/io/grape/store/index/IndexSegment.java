@@ -4,6 +4,7 @@ import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.util.function.IntConsumer;
+import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.NumericDocValues;
@@ -11,7 +12,11 @@ import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.ScoreMode;
+import org.apache.lucene.search.Scorer;
 import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -71,6 +76,40 @@ record IndexSegment(LeafReader reader, int firstRow) {
     /** Returns true only if every document is live and its row is in {@code rows}. */
     boolean isWithin(RoaringBitmap rows) {
         return firstRow >= 0 && !reader.hasDeletions() && rows.contains(firstRow, (long) firstRow + reader.maxDoc());
+    }
+
+    /** Returns the live documents except those of the given rows, or null if that is every document. */
+    @Nullable
+    FixedBitSet liveDocsExcept(RoaringBitmap rows) throws IOException {
+        RoaringBitmap excluded = firstRow < 0 ? rows : rows.selectRange(firstRow, (long) firstRow + reader.maxDoc());
+        Bits live = reader.getLiveDocs();
+        if (live == null && excluded.isEmpty()) {
+            return null;
+        }
+        FixedBitSet docs = new FixedBitSet(reader.maxDoc());
+        docs.set(0, docs.length());
+        if (live != null) {
+            live.applyMask(docs, 0);
+        }
+        if (firstRow >= 0) {
+            excluded.forEach((int row) -> docs.clear(row - firstRow));
+        } else if (!excluded.isEmpty()) {
+            Scorer matches = IntPoint.newSetQuery(DocumentBuilder.ROW, excluded.toArray())
+                    .createWeight(new IndexSearcher(reader), ScoreMode.COMPLETE_NO_SCORES, 1)
+                    .scorer(reader.getContext());
+            if (matches != null) {
+                docs.andNot(matches.iterator());
+            }
+        }
+        return docs;
+    }
+
+    /** Returns how many of {@code docs} have the current term. Lucene copies dense postings a word at a time. */
+    int countDocs(TermsEnum term, FixedBitSet docs, WorkMeter meter) throws IOException {
+        meter.charge((long) term.docFreq() * Long.BYTES + docs.length() / Byte.SIZE);
+        FixedBitSet postings = new FixedBitSet(docs.length());
+        postings.or(term.postings(null, PostingsEnum.NONE));
+        return (int) FixedBitSet.intersectionCount(postings, docs);
     }
 
     /** Passes the rows of the live documents to an action. */

@@ -7,24 +7,19 @@ import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import org.agrona.collections.Int2IntHashMap;
 import org.apache.lucene.index.PostingsEnum;
 import org.apache.lucene.index.TermsEnum;
-import org.apache.lucene.util.BitUtil;
-import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.NumericUtils;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Exact search of one sparse column. Products are summed as doubles in ascending order of index, whether they come
- * from postings or from a stored vector, so a score does not depend on indexing progress.
+ * Exact search of one sparse column. A score is the sum of the products as doubles in ascending order of index, rounded to a
+ * float. It depends neither on indexing progress nor on pruning.
  */
 final class SparseSearch {
-    /** Number of documents whose scores are accumulated at a time. */
-    private static final int WINDOW = 4096;
-
     /** Each open posting list occupies several kilobytes, so a longer query reads the stored vectors. */
     private static final int MAX_POSTING_LISTS = 2048;
 
@@ -34,14 +29,20 @@ final class SparseSearch {
     private final IndexView view;
     private final Column column;
     private final String field;
+    private final List<SparseField> weightFields;
     private final Row stored = new Row();
 
-    private record WeightedPostings(PostingsEnum postings, double weight) {}
+    /** Receives the term of the index at a position of the query. */
+    @FunctionalInterface
+    private interface TermAction {
+        void accept(int position, TermsEnum term, int sign, int maxFrequency) throws IOException;
+    }
 
     SparseSearch(IndexView view, int columnId) {
         this.view = view.hasSparseColumn(columnId) ? view : view.withoutIndex();
         this.column = Column.sparse(columnId);
         this.field = IndexLayout.sparseField(columnId);
+        this.weightFields = SparseField.of(columnId);
     }
 
     SparseStatistics statistics(int[] indices) throws IOException {
@@ -52,11 +53,14 @@ final class SparseSearch {
         if (!current.isEmpty()) {
             points[0] = RoaringBitmap.andNotCardinality(current, new FieldPostings(view, field).flagged(Flag.MISSING));
         }
+        RoaringBitmap outdated = RoaringBitmap.and(view.indexedRows(), view.staleRows());
         for (IndexSegment segment : view.segments()) {
-            TermsEnum terms = segment.terms(field);
-            for (int i = 0; i < indices.length; i++) {
-                frequencies[i] += seek(terms, indices[i]) ? segment.count(terms, current, view.meter()) : 0;
-            }
+            FixedBitSet docs = segment.liveDocsExcept(outdated);
+            forEachTerm(
+                    segment,
+                    indices,
+                    (position, term, _, _) -> frequencies[position] +=
+                            docs == null ? term.docFreq() : segment.countDocs(term, docs, view.meter()));
         }
         view.forEachLive(view.staleRows(), row -> {
             points[0] += read(row).has(column.id()) ? 1 : 0;
@@ -75,19 +79,38 @@ final class SparseSearch {
     }
 
     List<ScoredRow> topK(Vector.Sparse query, int k, RowSelection selection) throws IOException {
-        TopRows top = new TopRows(view.store(), k, true);
+        Ranking ranking = new Ranking(query, k, selection);
         RoaringBitmap remaining = selection.candidates();
         if (query.indices().length <= MAX_POSTING_LISTS
                 && remaining.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)) {
-            RoaringBitmap current = RoaringBitmap.and(remaining, view.currentRows());
-            remaining.andNot(current);
-            double[] scores = new double[WINDOW];
+            MaxScoreSearch search = new MaxScoreSearch(view.meter());
             for (IndexSegment segment : view.segments()) {
-                scoreSegment(segment, open(segment, query), scores, current, selection, top);
+                search.search(open(segment, query), segment.reader().maxDoc(), ranking.collector(segment, remaining));
             }
+            remaining.and(view.staleRows());
         }
-        Int2IntHashMap positions = positions(query.indices());
-        view.forEachLive(remaining, row -> {
+        view.forEachLive(remaining, ranking::offerStored);
+        return ranking.top
+                .bestFirst()
+                .map(entry -> new ScoredRow(entry.row(), score(entry.key())))
+                .toList();
+    }
+
+    /** The best selected rows so far. */
+    private final class Ranking {
+        private final Vector.Sparse query;
+        private final Int2IntHashMap positions;
+        private final RowSelection selection;
+        private final TopRows top;
+
+        Ranking(Vector.Sparse query, int k, RowSelection selection) {
+            this.query = query;
+            this.positions = positions(query.indices());
+            this.selection = selection;
+            this.top = new TopRows(view.store(), k, true);
+        }
+
+        void offerStored(int row) {
             int[] indices = read(row).sparseIndices(column);
             float[] weights = stored.sparseWeights(column);
             double score = 0;
@@ -102,62 +125,59 @@ final class SparseSearch {
             if (overlaps) {
                 top.offer(row, key(score), selection);
             }
-        });
-        return top.bestFirst()
-                .map(entry -> new ScoredRow(entry.row(), NumericUtils.sortableIntToFloat((int) entry.key())))
-                .toList();
+        }
+
+        /** Returns a collector that offers those of the candidates that are current. */
+        MaxScoreSearch.Collector collector(IndexSegment segment, RoaringBitmap candidates) {
+            IndexSegment.RowLookup lookup = segment.rowLookup();
+            return new MaxScoreSearch.Collector() {
+                @Override
+                public double threshold() {
+                    // A slightly lower score can round to a tie, and win it by its id.
+                    return Math.nextDown(score(top.worstKeyOr(key(Double.NEGATIVE_INFINITY))));
+                }
+
+                @Override
+                public void collect(int doc, double score, double error) throws IOException {
+                    long highest = key(score + error);
+                    int row = top.isCompetitive(highest) ? lookup.row(doc) : StoreView.NO_ROW;
+                    if (row == StoreView.NO_ROW
+                            || !candidates.contains(row)
+                            || view.staleRows().contains(row)) {
+                        return;
+                    }
+                    if (key(score - error) == highest) {
+                        top.offer(row, highest, selection);
+                    } else {
+                        // The order of the additions could change the rounded score.
+                        offerStored(row);
+                    }
+                }
+            };
+        }
     }
 
-    private List<WeightedPostings> open(IndexSegment segment, Vector.Sparse query) throws IOException {
-        List<WeightedPostings> lists = new ArrayList<>();
-        TermsEnum terms = segment.terms(field);
-        for (int i = 0; i < query.indices().length; i++) {
-            if (seek(terms, query.indices()[i])) {
-                PostingsEnum postings = terms.postings(null, PostingsEnum.PAYLOADS);
-                postings.nextDoc();
-                lists.add(new WeightedPostings(postings, query.values()[i]));
-            }
-        }
+    private List<MaxScoreSearch.Postings> open(IndexSegment segment, Vector.Sparse query) throws IOException {
+        List<MaxScoreSearch.Postings> lists = new ArrayList<>();
+        forEachTerm(
+                segment,
+                query.indices(),
+                (position, term, sign, maxFrequency) -> lists.add(new MaxScoreSearch.Postings(
+                        term.impacts(PostingsEnum.FREQS), (double) sign * query.values()[position], maxFrequency)));
         return lists;
     }
 
-    private void scoreSegment(
-            IndexSegment segment,
-            List<WeightedPostings> lists,
-            double[] scores,
-            RoaringBitmap current,
-            RowSelection selection,
-            TopRows top)
-            throws IOException {
-        IndexSegment.RowLookup lookup = segment.rowLookup();
-        BitSet scored = new BitSet(WINDOW);
-        for (int base = 0; base < segment.reader().maxDoc() && !lists.isEmpty(); base += WINDOW) {
-            for (WeightedPostings list : lists) {
-                PostingsEnum postings = list.postings();
-                long visited = 1;
-                for (int doc = postings.docID(); doc - base < WINDOW; doc = postings.nextDoc(), visited++) {
-                    postings.nextPosition();
-                    BytesRef weight = postings.getPayload();
-                    scores[doc - base] += list.weight() * (float) BitUtil.VH_LE_FLOAT.get(weight.bytes, weight.offset);
-                    scored.set(doc - base);
+    private void forEachTerm(IndexSegment segment, int[] indices, TermAction action) throws IOException {
+        for (SparseField weights : weightFields) {
+            int maxFrequency = weights.maxFrequency(segment);
+            TermsEnum terms = segment.terms(weights.name());
+            for (int i = 0; i < indices.length && maxFrequency > 0; i++) {
+                view.meter().charge(IndexSegment.SEEK_COST);
+                if (terms.seekExact(IndexLayout.sparseTerm(indices[i]))) {
+                    action.accept(i, terms, weights.sign(), maxFrequency);
                 }
-                view.meter().charge(visited * IndexSegment.DOCUMENT_COST);
             }
-            for (int slot = scored.nextSetBit(0); slot >= 0; slot = scored.nextSetBit(slot + 1)) {
-                long key = key(scores[slot]);
-                int row = top.isCompetitive(key) ? lookup.row(base + slot) : StoreView.NO_ROW;
-                if (row != StoreView.NO_ROW && current.contains(row)) {
-                    top.offer(row, key, selection);
-                }
-                scores[slot] = 0;
-            }
-            scored.clear();
         }
-    }
-
-    private boolean seek(TermsEnum terms, int index) throws IOException {
-        view.meter().charge(IndexSegment.SEEK_COST);
-        return terms.seekExact(IndexLayout.sparseTerm(index));
     }
 
     private Row read(int row) {
@@ -169,6 +189,10 @@ final class SparseSearch {
     /** Rounds a score to a finite float other than negative zero, and returns a key with the same order. */
     private static long key(double score) {
         return NumericUtils.floatToSortableInt(Math.clamp((float) score, -Float.MAX_VALUE, Float.MAX_VALUE) + 0f);
+    }
+
+    private static float score(long key) {
+        return NumericUtils.sortableIntToFloat((int) key);
     }
 
     private static Int2IntHashMap positions(int[] indices) {

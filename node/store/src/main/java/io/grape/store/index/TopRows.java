@@ -35,6 +35,12 @@ final class TopRows {
         return worstFirst.size() < limit || (worst != null && (descending ? key >= worst.key() : key <= worst.key()));
     }
 
+    /** Returns the worst key that is kept, or {@code fallback} while there is room for any entry. */
+    long worstKeyOr(long fallback) {
+        Entry worst = worstFirst.peek();
+        return worst == null || worstFirst.size() < limit ? fallback : worst.key();
+    }
+
     /** Offers an entry. The row is tested last, because the test may have to parse its payload. */
     void offer(int row, long key, IntPredicate accepts) {
         offer(row, key, 0L, accepts);
