@@ -4,16 +4,17 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.apache.lucene.index.CorruptIndexException;
-import org.apache.lucene.store.BufferedIndexInput;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.FilterDirectory;
 import org.apache.lucene.store.IOContext;
 import org.apache.lucene.store.IndexInput;
 import org.apache.lucene.store.IndexOutput;
 import org.apache.lucene.store.OutputStreamIndexOutput;
+import org.apache.lucene.util.BitUtil;
 
 /**
  * A directory that verifies every read. Lucene checks its whole-file checksums only when it merges, so a damaged file
@@ -113,7 +114,8 @@ final class ChecksummedDirectory extends FilterDirectory {
         }
     }
 
-    private static final class BlockInput extends BufferedIndexInput {
+    /** Reads from a verified copy of one block. Searches skip often, so it never reads ahead. */
+    private static final class BlockInput extends IndexInput {
         private static final byte[] UNALLOCATED = {};
 
         private final long start;
@@ -123,8 +125,16 @@ final class ChecksummedDirectory extends FilterDirectory {
         private byte[] block = UNALLOCATED;
         private long loadedBlock = -1;
 
+        /** The position of the current block, relative to {@link #start}. */
+        private long blockStart;
+
+        private int offset;
+
+        /** The end of the readable bytes in {@link #block}, or 0 until the first read after a seek. */
+        private int limit;
+
         BlockInput(IndexInput file, long start, long length, boolean ownsFile) {
-            super(file.toString(), DATA_BYTES);
+            super(file.toString());
             this.file = file;
             this.start = start;
             this.length = length;
@@ -132,17 +142,64 @@ final class ChecksummedDirectory extends FilterDirectory {
         }
 
         @Override
-        protected void readInternal(ByteBuffer target) throws IOException {
-            if (getFilePointer() + target.remaining() > length) {
+        public byte readByte() throws IOException {
+            if (offset >= limit) {
+                refill();
+            }
+            return block[offset++];
+        }
+
+        @Override
+        public void readBytes(byte[] target, int targetOffset, int count) throws IOException {
+            for (int done = 0; done < count; ) {
+                if (offset >= limit) {
+                    refill();
+                }
+                int copied = Math.min(count - done, limit - offset);
+                System.arraycopy(block, offset, target, targetOffset + done, copied);
+                offset += copied;
+                done += copied;
+            }
+        }
+
+        @Override
+        public int readInt() throws IOException {
+            if (limit - offset < Integer.BYTES) {
+                return super.readInt();
+            }
+            offset += Integer.BYTES;
+            return (int) BitUtil.VH_LE_INT.get(block, offset - Integer.BYTES);
+        }
+
+        @Override
+        public void readInts(int[] target, int targetOffset, int count) throws IOException {
+            int end = targetOffset + count;
+            for (int next = targetOffset; next < end; ) {
+                target[next++] = readInt();
+                int whole = Math.min(end - next, (limit - offset) / Integer.BYTES);
+                ByteBuffer.wrap(block, offset, limit - offset)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .asIntBuffer()
+                        .get(target, next, whole);
+                offset += whole * Integer.BYTES;
+                next += whole;
+            }
+        }
+
+        @Override
+        public long getFilePointer() {
+            return blockStart + offset;
+        }
+
+        private void refill() throws IOException {
+            long position = getFilePointer();
+            if (position >= length) {
                 throw new EOFException("read past the end of " + this);
             }
-            for (long position = start + getFilePointer(); target.hasRemaining(); ) {
-                load(position / DATA_BYTES);
-                int offset = (int) (position % DATA_BYTES);
-                int count = Math.min(target.remaining(), DATA_BYTES - offset);
-                target.put(block, offset, count);
-                position += count;
-            }
+            load((start + position) / DATA_BYTES);
+            offset = (int) ((start + position) % DATA_BYTES);
+            blockStart = position - offset;
+            limit = (int) Math.min(DATA_BYTES, length - blockStart);
         }
 
         private void load(long blockNumber) throws IOException {
@@ -150,14 +207,14 @@ final class ChecksummedDirectory extends FilterDirectory {
                 return;
             }
             if (block.length == 0) {
-                block = new byte[DATA_BYTES];
+                block = new byte[BLOCK_BYTES];
             }
             loadedBlock = -1;
             int count = (int) Math.min(BLOCK_BYTES, file.length() - blockNumber * BLOCK_BYTES) - Integer.BYTES;
             try {
                 file.seek(blockNumber * BLOCK_BYTES);
-                file.readBytes(block, 0, count);
-                if (file.readInt() != checksum(block, count, blockNumber)) {
+                file.readBytes(block, 0, count + Integer.BYTES);
+                if ((int) BitUtil.VH_LE_INT.get(block, count) != checksum(block, count, blockNumber)) {
                     throw new CorruptIndexException("checksum mismatch in block " + blockNumber, this);
                 }
             } catch (InternalError ex) {
@@ -168,10 +225,13 @@ final class ChecksummedDirectory extends FilterDirectory {
         }
 
         @Override
-        protected void seekInternal(long position) throws IOException {
+        public void seek(long position) throws IOException {
             if (position < 0 || position > length) {
                 throw new EOFException("position " + position + " is outside " + this);
             }
+            blockStart = position;
+            offset = 0;
+            limit = 0;
         }
 
         @Override
@@ -180,9 +240,9 @@ final class ChecksummedDirectory extends FilterDirectory {
         }
 
         @Override
-        public IndexInput slice(String description, long offset, long sliceLength) {
-            Objects.checkFromIndexSize(offset, sliceLength, length);
-            return new BlockInput(file.clone(), start + offset, sliceLength, false);
+        public IndexInput slice(String description, long sliceOffset, long sliceLength) {
+            Objects.checkFromIndexSize(sliceOffset, sliceLength, length);
+            return new BlockInput(file.clone(), start + sliceOffset, sliceLength, false);
         }
 
         @Override
@@ -192,6 +252,7 @@ final class ChecksummedDirectory extends FilterDirectory {
             copy.ownsFile = false;
             copy.block = UNALLOCATED;
             copy.loadedBlock = -1;
+            copy.limit = 0;
             return copy;
         }
 
