@@ -1,6 +1,7 @@
 package io.grape.benchmarks.stores;
 
 import io.grape.benchmarks.harness.BenchCluster;
+import io.grape.benchmarks.harness.JsonHttp;
 import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.model.Point;

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.stores;
 
+import io.grape.benchmarks.harness.JsonHttp;
 import io.grape.benchmarks.harness.Points;
 import io.grape.model.Point;
 import java.util.List;

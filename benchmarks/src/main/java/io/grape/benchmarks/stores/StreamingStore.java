@@ -1,5 +1,6 @@
 package io.grape.benchmarks.stores;
 
+import io.grape.benchmarks.harness.ShedException;
 import io.grape.model.Point;
 import java.nio.file.Path;
 import java.util.List;

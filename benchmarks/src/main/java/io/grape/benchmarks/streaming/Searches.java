@@ -1,7 +1,7 @@
 package io.grape.benchmarks.streaming;
 
+import io.grape.benchmarks.harness.ShedException;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.stores.ShedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.grape.benchmarks.streaming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.harness.Points;
-import io.grape.benchmarks.stores.ShedException;
+import io.grape.benchmarks.harness.ShedException;
 import io.grape.benchmarks.stores.StreamingStore;
 import io.grape.model.Point;
 import io.grape.model.Vector;

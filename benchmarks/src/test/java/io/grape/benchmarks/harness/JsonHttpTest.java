@@ -1,4 +1,4 @@
-package io.grape.benchmarks.stores;
+package io.grape.benchmarks.harness;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

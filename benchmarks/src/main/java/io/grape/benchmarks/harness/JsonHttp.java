@@ -1,4 +1,4 @@
-package io.grape.benchmarks.stores;
+package io.grape.benchmarks.harness;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,14 +10,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Sends JSON requests over the persistent connections of the JDK's pool. Thread-safe. */
-final class JsonHttp {
+public final class JsonHttp {
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int TIMEOUT_MS = 120_000;
 
     private JsonHttp() {}
 
     /** Sends each value as one line of the body. Throws unless the status is 200; see {@link ShedException}. */
-    static JsonNode call(String method, String url, Object... lines) {
+    public static JsonNode call(String method, String url, Object... lines) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) URI.create(url).toURL().openConnection();

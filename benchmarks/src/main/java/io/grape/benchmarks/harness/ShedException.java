@@ -1,4 +1,4 @@
-package io.grape.benchmarks.stores;
+package io.grape.benchmarks.harness;
 
 /** A server rejected a request with HTTP status 429. */
 public final class ShedException extends RuntimeException {
