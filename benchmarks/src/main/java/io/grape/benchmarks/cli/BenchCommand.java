@@ -6,6 +6,7 @@ import io.grape.benchmarks.failover.FailoverBenchmark;
 import io.grape.benchmarks.harness.CommonOptions;
 import io.grape.benchmarks.ingest.IngestBenchmark;
 import io.grape.benchmarks.memory.MemoryBenchmark;
+import io.grape.benchmarks.queries.QueriesBenchmark;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
 import io.grape.benchmarks.scaleout.ScaleOutBenchmark;
 import io.grape.benchmarks.snapshotinstall.SnapshotInstallBenchmark;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Command;
             IsolationBenchmark.class,
             MemoryBenchmark.class,
             MicroCommand.class,
+            QueriesBenchmark.class,
             ReplicationBenchmark.class,
             ScaleOutBenchmark.class,
             SnapshotInstallBenchmark.class,

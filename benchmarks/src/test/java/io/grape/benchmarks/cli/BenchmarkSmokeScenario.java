@@ -136,6 +136,16 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
+    void queriesReportsRowsReadWithAndWithoutAutomaticIndexes() throws Exception {
+        CommandResult result = bench("queries --quick --dir DIR");
+
+        assertThat(result.tableValue("no automatic index: nearest", "large rows read"))
+                .isGreaterThan(4_000);
+        assertThat(result.tableValue("nearest, unindexed", "large rows read")).isBetween(20.0, 100.0);
+        assertThat(result.tableValue("multi-vector", "small rows read")).isEqualTo(100);
+    }
+
+    @Test
     void storesMeasuresEveryApi() throws Exception {
         CommandResult result = bench("stores --quick --no-peers --dir DIR --work WORK");
 

@@ -88,6 +88,7 @@ final class HelpExamples {
             Map.entry("grape bench system", List.of("grape bench system --no-peers --quick")),
             Map.entry("grape bench stores", List.of("grape bench stores --no-peers --quick")),
             Map.entry("grape bench embed", List.of("grape bench embed --rows 1000")),
+            Map.entry("grape bench queries", List.of("grape bench queries --quick", "grape bench queries")),
             Map.entry("grape bench snapshot-install", List.of("grape bench snapshot-install --size-mib 64 --rate 200")),
             Map.entry("grape bench replication", List.of("grape bench replication --no-peers --quick")),
             Map.entry("grape bench vectors", List.of("grape bench vectors --quick")));

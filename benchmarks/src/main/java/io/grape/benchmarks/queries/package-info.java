@@ -1,0 +1,5 @@
+/** Measures the latency and the rows read of each kind of request at two collection sizes. */
+@NullMarked
+package io.grape.benchmarks.queries;
+
+import org.jspecify.annotations.NullMarked;
