@@ -189,7 +189,7 @@ public final class LocalReplicas {
                 ? new MetadataStateMachine(cluster, replies, StateLimits.INITIAL)
                 : new DataStateMachine(stores, replies, StateLimits.INITIAL, newOwnedShards(digests));
         if (state instanceof DataStateMachine data) {
-            data.setTracer(tracer);
+            data.setTracer(tracer, digests.groupId());
         }
         state.setSupportedFeatureVersion(settings.identity().featureVersion());
         return state;

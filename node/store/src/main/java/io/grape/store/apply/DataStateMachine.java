@@ -1,6 +1,7 @@
 package io.grape.store.apply;
 
 import io.grape.codecs.Operation;
+import io.grape.codecs.RequestView;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
@@ -15,6 +16,7 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.state.WriteHandlers;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.StoreFactory;
+import io.grape.store.trace.RequestTrace;
 import io.grape.store.trace.RequestTracer;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -26,6 +28,7 @@ public final class DataStateMachine extends StateMachine {
     private final OwnedShards shards;
     private final VersionHistory versions;
     private RequestTracer tracer = RequestTracer.untimed();
+    private int tracedGroupId;
     private final WriteHandlers<DataStateMachine> handlers = new WriteHandlers<>(
             this,
             Operation.Routing::isSharded,
@@ -57,12 +60,15 @@ public final class DataStateMachine extends StateMachine {
     }
 
     /** Sets the tracer to which updates report their cost. Call before the apply thread starts. */
-    public void setTracer(RequestTracer nodeTracer) {
+    public void setTracer(RequestTracer nodeTracer, int groupId) {
         tracer = nodeTracer;
+        tracedGroupId = groupId;
     }
 
-    RequestTracer tracer() {
-        return tracer;
+    RequestTrace beginTrace(RequestView request) {
+        RequestTrace trace = new RequestTrace(tracer);
+        trace.begin(request, tracedGroupId);
+        return trace;
     }
 
     /** Returns the group's shard ownership. */

@@ -84,8 +84,7 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
             outcome.finishRejected(ErrorCode.STALE_CATALOG);
             return;
         }
-        var trace = new RequestTrace(state.tracer());
-        trace.begin(request, request.groupId());
+        RequestTrace trace = state.beginTrace(request);
         trace.resume();
         UnsafeBuffer body = new UnsafeBuffer();
         decoder.wrapOperations(body);

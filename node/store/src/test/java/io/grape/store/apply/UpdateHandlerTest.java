@@ -140,7 +140,7 @@ class UpdateHandlerTest {
         encoder.clientId(9)
                 .acknowledgedThrough(sequence)
                 .sequence(++sequence)
-                .groupId(1)
+                
                 .collectionId(1);
         encoder.putShards(bits, 0, bits.length).putOperations(body, 0, body.length);
         RequestView request = new RequestView();
@@ -341,7 +341,7 @@ class UpdateHandlerTest {
     @Test
     void slowWriteByFilterIsLoggedWithoutValues() {
         List<String> log = new ArrayList<>();
-        machine.setTracer(new RequestTracer(() -> 0, (_, _, _) -> 250_000_000, _ -> "c", log::add));
+        machine.setTracer(new RequestTracer(() -> 0, (_, _, _) -> 250_000_000, _ -> "c", log::add), 1);
         load(3_000);
 
         update(Update.setPayload(where(field("n").eq("secret")), Map.of("k", "secret")));
