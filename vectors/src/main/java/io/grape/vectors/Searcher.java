@@ -125,16 +125,19 @@ public final class Searcher implements Hits, AutoCloseable {
             GraphQuery graph = parameters.isExact() ? null : graphQuery();
             int indexedRows = graph == null ? 0 : graph.begin();
             int ef = chooseEf(k, parameters, indexedRows);
-            if (graph != null && indexedRows > 0 && search.traverse(graph.searcher(), k, ef)) {
-                strategy = parameters.filter() == null ? SearchStrategy.GRAPH : SearchStrategy.POST_FILTER;
-                effectiveEf = ef;
-                search.scan(indexedRows);
-            } else if (parameters.isExact() || !search.collectFirstIds()) {
-                search.scan(0);
+            try {
+                if (graph != null && indexedRows > 0 && search.traverse(graph.searcher(), k, ef)) {
+                    strategy = parameters.filter() == null ? SearchStrategy.GRAPH : SearchStrategy.POST_FILTER;
+                    effectiveEf = ef;
+                    search.scan(indexedRows);
+                } else if (parameters.isExact() || !search.collectFirstIds()) {
+                    search.scan(0);
+                }
+            } finally {
+                scannedRows = search.scannedRows();
+                visitedRows = search.visitedRows() + (graph == null ? 0 : graph.visitedRows());
+                view.addRowsRead(scannedRows + visitedRows);
             }
-            scannedRows = search.scannedRows();
-            visitedRows = search.visitedRows() + (graph == null ? 0 : graph.visitedRows());
-            view.addRowsRead(scannedRows + visitedRows);
         }
         topK.sort();
         verifyResults(parameters.meter());

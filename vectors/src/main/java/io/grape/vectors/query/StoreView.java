@@ -130,7 +130,7 @@ public interface StoreView extends AutoCloseable {
      */
     long rowsRead();
 
-    /** Adds to {@link #rowsRead} the rows that the caller scored without {@code read} or {@code search}. */
+    /** Adds to {@link #rowsRead} the rows that the caller examined without {@code read} or {@code search}. */
     void addRowsRead(long rows);
 
     /**

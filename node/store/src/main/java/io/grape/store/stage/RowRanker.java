@@ -75,6 +75,7 @@ final class RowRanker {
 
     /** Returns the best rows that pass the threshold. {@code vectors} is null if the query compares none. */
     List<Entry> rank(@Nullable VectorQuery vectors, int limit) {
+        long rowsBefore = view.rowsRead();
         List<Entry> best = vectors != null
                 ? byVectors(vectors, limit)
                 : switch (request.query()) {
@@ -84,6 +85,8 @@ final class RowRanker {
                     case Query.Sample _ -> sample(limit);
                     default -> throw ModelException.badRequest("a group cannot fuse results; merge them in the client");
                 };
+        // A row of which only the id was needed, as in a sample, also counts as read.
+        view.addRowsRead(Math.max(0, scanned - (view.rowsRead() - rowsBefore)));
         Float threshold = request.scoreThreshold();
         return threshold == null
                 ? best
@@ -144,7 +147,6 @@ final class RowRanker {
             }
             sample.add(new Entry(row, context.idOf(row), NO_SCORE, sampler.priority()));
         }
-        view.addRowsRead(sample.size());
         return sample;
     }
 

@@ -137,11 +137,8 @@ class UpdateHandlerTest {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         byte[] bits = shards.toByteArray();
         UpdateEncoder encoder = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        encoder.clientId(9)
-                .acknowledgedThrough(sequence)
-                .sequence(++sequence)
-                
-                .collectionId(1);
+        encoder.clientId(9).acknowledgedThrough(sequence).sequence(++sequence).collectionId(1);
+
         encoder.putShards(bits, 0, bits.length).putOperations(body, 0, body.length);
         RequestView request = new RequestView();
         request.tryWrap(buffer, 0, encoder.limit());
