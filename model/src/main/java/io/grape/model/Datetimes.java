@@ -38,7 +38,32 @@ public final class Datetimes {
             Map.entry("CEST", 2),
             Map.entry("EET", 2),
             Map.entry("EEST", 3),
+            Map.entry("MSK", 3),
+            Map.entry("TRT", 3),
+            Map.entry("WAT", 1),
+            Map.entry("CAT", 2),
+            Map.entry("SAST", 2),
+            Map.entry("EAT", 3),
+            Map.entry("PKT", 5),
+            Map.entry("ICT", 7),
+            Map.entry("WIB", 7),
+            Map.entry("HKT", 8),
+            Map.entry("SGT", 8),
+            Map.entry("MYT", 8),
+            Map.entry("PHT", 8),
             Map.entry("JST", 9),
+            Map.entry("KST", 9),
+            Map.entry("AWST", 8),
+            Map.entry("AEST", 10),
+            Map.entry("AEDT", 11),
+            Map.entry("NZST", 12),
+            Map.entry("NZDT", 13),
+            Map.entry("BRT", -3),
+            Map.entry("BRST", -2),
+            Map.entry("ART", -3),
+            Map.entry("HST", -10),
+            Map.entry("AKST", -9),
+            Map.entry("AKDT", -8),
             Map.entry("EST", -5),
             Map.entry("EDT", -4),
             Map.entry("MST", -7),
@@ -56,8 +81,13 @@ public final class Datetimes {
     private static final String ZONE = "(?: ?(?:(?:GMT|UTC)(?=[+-]))?(?<offset>" + OFFSET + "|(?!BC)[a-z]{1,4}+)"
             + "(?:(?:\\[[^\\]]++]){1,2}| \\(.{1,80}\\))?)?";
 
-    private static final List<Pattern> NUMERIC_FORMS =
-            List.of(form(YEAR + "-(?<month>\\d\\d)-(?<day>\\d\\d)(?:[T ]" + TIME + ZONE + ")?(?-i: BC)?"));
+    private static final List<Pattern> NUMERIC_FORMS = List.of(
+            // The offset of a date needs its colon, so that 2024-05-17-01 is not a datetime.
+            form(YEAR + "-(?<month>\\d\\d)-(?<day>\\d\\d)(?:(?:[T ]" + TIME + "|(?=Z|[+-]\\d\\d:))" + ZONE
+                    + ")?(?-i: BC)?"),
+            // The basic format of ISO 8601
+            form("(?<year>\\d{4})(?<month>\\d\\d)(?<day>\\d\\d)T(?<hour>[01]\\d|2[0-3])(?<minute>[0-5]\\d)"
+                    + "(?:(?<second>[0-5]\\d|60)(?:[.,](?<fraction>\\d{1,9}+)\\d*+)?)?" + ZONE));
     private static final List<Pattern> WEEKDAY_FORMS = List.of(
             // RFC 1123, and JavaScript's toUTCString
             form(WEEKDAY + ", (?<day>\\d\\d?) (?<month>[a-z]{3}) " + YEAR + " " + TIME + ZONE),

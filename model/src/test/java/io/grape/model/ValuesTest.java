@@ -94,6 +94,12 @@ class ValuesTest {
                 "Fri, 01 Mar 2024 00:00:00 GMT",
                 "Fri Mar 01 2024 01:00:00 GMT+0100 (Central European Standard Time)",
                 "Fri Mar 01 2024",
+                "Fri Mar 01 09:00:00 KST 2024",
+                "Fri Mar 01 13:00:00 NZDT 2024",
+                "Thu Feb 29 21:00:00 BRT 2024",
+                "20240301T000000Z",
+                "20240301T013000.000+0130",
+                "2024-03-01Z",
                 "Fri Mar 01 01:00:00 CET 2024",
                 "Fri Mar 01 03:00:00 GMT+03:00 2024",
                 "Fri Mar  1 00:00:00 2024",
@@ -115,10 +121,17 @@ class ValuesTest {
                 "2024-03-01T00:00+18:01",
                 "2024-03-01T00:00+01:0000",
                 "+999999-01-01",
+                "2024-03-01-01",
+                "202403010000",
                 "03/01/2024"
             })
     void ambiguousOrImpossibleTextIsNotADatetime(String text) {
         assertThat(Datetimes.tryParse(text)).isNull();
+    }
+
+    @Test
+    void dateWithAnOffsetIsItsLocalMidnight() {
+        assertThat(Datetimes.parse("2026-03-01+01:00")).isEqualTo("2026-02-28T23:00:00Z");
     }
 
     @Test

@@ -2,12 +2,17 @@ package io.grape.model.json;
 
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The syntax of text analysis options, which text indexes and BM25 share. */
 final class TextCodec {
+    /** Qdrant accepts these languages. They have no stemmer, and stop words do not apply to pairs of characters. */
+    private static final Set<String> LANGUAGES_WITHOUT_RULES = Set.of("chinese", "japanese");
+
     private TextCodec() {}
 
     static ObjectNode encodeBm25(Bm25 options) {
@@ -23,7 +28,9 @@ final class TextCodec {
         TextAnalysis base = in.get("language")
                 .or(
                         defaults.analysis(),
-                        name -> name.is("none") ? TextAnalysis.DEFAULT : TextAnalysis.language(language(name)));
+                        name -> name.is("none") || LANGUAGES_WITHOUT_RULES.contains(language(name))
+                                ? TextAnalysis.DEFAULT
+                                : TextAnalysis.language(language(name)));
         return new Bm25(
                 in.get("k").or(defaults.k(), Input::float64),
                 in.get("b").or(defaults.b(), Input::float64),
@@ -60,12 +67,17 @@ final class TextCodec {
                 in.get("ascii_folding").or(base.asciiFolding(), Input::bool),
                 in.get("min_token_len").or(base.minTokenLength(), Input::count),
                 in.get("max_token_len").or(base.maxTokenLength(), Input::count),
-                stopwords.or(
-                        base.stopwordLanguages(),
-                        set -> (set.node().isString() ? set : set.get("languages")).oneOrMany(TextCodec::language)),
+                stopwords.or(base.stopwordLanguages(), TextCodec::stopwordLanguages),
                 stopwords.has("custom") ? stopwords.get("custom").list(Input::string) : base.stopwords(),
                 in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer(),
                 base.version());
+    }
+
+    private static List<String> stopwordLanguages(Input in) {
+        Input names = in.node().isString() ? in : in.get("languages");
+        return names.oneOrMany(TextCodec::language).stream()
+                .filter(name -> !LANGUAGES_WITHOUT_RULES.contains(name))
+                .toList();
     }
 
     private static @Nullable String stemmer(Input in) {

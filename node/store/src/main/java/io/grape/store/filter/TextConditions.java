@@ -41,16 +41,37 @@ final class TextConditions {
      */
     static Supplier<Predicate<String>> tokens(Filter.MatchText condition, TextAnalyzer analyzer, WorkMeter meter) {
         List<String> query = analyzer.conditionTokens(condition);
+        Supplier<Predicate<String>> tests = tokenTests(query, condition.mode(), analyzer, meter);
+        String unfinished = analyzer.unfinishedStopword(condition.text(), query);
+        if (unfinished == null) {
+            return tests;
+        }
+        return () -> new Predicate<>() {
+            private final Predicate<String> tokenTest = tests.get();
+            private boolean hasTokens;
+            private boolean hasUnfinished;
+
+            @Override
+            public boolean test(String stored) {
+                hasTokens = hasTokens || tokenTest.test(stored);
+                hasUnfinished = hasUnfinished || analyzer.hasWordStartingWith(stored, unfinished);
+                return hasTokens && hasUnfinished;
+            }
+        };
+    }
+
+    private static Supplier<Predicate<String>> tokenTests(
+            List<String> query, Filter.TextMode mode, TextAnalyzer analyzer, WorkMeter meter) {
         boolean prefixes = analyzer.matchesPrefixes();
         if (query.isEmpty()) {
             return () -> _ -> false;
         }
-        if (condition.mode() == Filter.TextMode.PHRASE) {
+        if (mode == Filter.TextMode.PHRASE) {
             PhraseMatcher phrase = new PhraseMatcher(query, prefixes, meter);
             return () -> stored -> phrase.occursIn(stored, analyzer);
         }
         Trie words = new Trie(query);
-        int required = condition.mode() == Filter.TextMode.ALL ? words.wordCount() : 1;
+        int required = mode == Filter.TextMode.ALL ? words.wordCount() : 1;
         return () -> {
             Set<Integer> found = new HashSet<>();
             IntConsumer add = found::add;

@@ -96,7 +96,8 @@ final class ConditionLookup {
     private Matches text(Filter.MatchText text) throws IOException {
         TextAnalyzer analyzer = new TextAnalyzer(field.analysis());
         List<String> tokens = analyzer.conditionTokens(text);
-        if (text.mode() == Filter.TextMode.ANY || tokens.size() <= 1) {
+        boolean needsStopwords = analyzer.unfinishedStopword(text.text(), tokens) != null;
+        if (text.mode() == Filter.TextMode.ANY || (tokens.size() <= 1 && !needsStopwords)) {
             return terms(tokens, analyzer.matchesPrefixes());
         }
         Matches all = Matches.exactly(view.indexedRows());
@@ -105,8 +106,8 @@ final class ConditionLookup {
                 all = all.and(terms(List.of(token), analyzer.matchesPrefixes()));
             }
         }
-        // The index has no positions, so the evaluator checks the order of the tokens.
-        return text.mode() == Filter.TextMode.PHRASE ? Matches.among(all.possible()) : all;
+        // The index has neither positions nor stop words, so the evaluator checks those.
+        return text.mode() == Filter.TextMode.PHRASE || needsStopwords ? Matches.among(all.possible()) : all;
     }
 
     private Matches terms(List<String> strings, boolean prefixes) throws IOException {

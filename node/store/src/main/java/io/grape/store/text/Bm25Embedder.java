@@ -65,7 +65,7 @@ public final class Bm25Embedder {
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
     public static Vector.Sparse query(Vector.Text text) {
-        List<String> tokens = analyzer(text.options(), FeatureVersion.LATEST).queryTokens(text.text());
+        List<String> tokens = analyzer(text.options(), FeatureVersion.LATEST).rankingTokens(text.text());
         int[] indices = distinct(
                 tokens.stream().mapToInt(Bm25Embedder::indexOf).sorted().toArray());
         float[] weights = new float[indices.length];

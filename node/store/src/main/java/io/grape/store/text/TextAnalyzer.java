@@ -27,6 +27,7 @@ import org.apache.lucene.analysis.miscellaneous.KeywordMarkerFilter;
 import org.apache.lucene.analysis.snowball.SnowballFilter;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 import org.apache.lucene.analysis.util.CharTokenizer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits text into words, and applies folding, stop words, stemming and length limits, in that order. Each {@linkplain
@@ -108,9 +109,43 @@ public final class TextAnalyzer {
         return tokens.isEmpty() && matchesPrefixes() ? collect(withStopwords, text, isPhrase) : tokens;
     }
 
-    /** Like {@link #queryTokens(String)}, but the tokens of a phrase are adjacent among those of a text that contains it. */
+    /**
+     * Like {@link #queryTokens(String)}, but the tokens of a phrase are adjacent among those of a text that contains it, and
+     * alternatives include an {@linkplain #unfinishedStopword unfinished stop word}.
+     */
     public List<String> conditionTokens(Filter.MatchText condition) {
-        return queryTokens(condition.text(), condition.mode() == Filter.TextMode.PHRASE);
+        List<String> tokens = queryTokens(condition.text(), condition.mode() == Filter.TextMode.PHRASE);
+        String unfinished = unfinishedStopword(condition.text(), tokens);
+        if (unfinished != null && condition.mode() == Filter.TextMode.ANY) {
+            tokens.add(unfinished);
+        }
+        return tokens;
+    }
+
+    /**
+     * Returns the stop word at the very end of a prefix query, or null if there is none or it is among the query's tokens. In
+     * "quantum the" it may begin "theory". It may also be complete, so test it with {@link #hasWordStartingWith}.
+     */
+    public @Nullable String unfinishedStopword(String query, List<String> tokens) {
+        if (!matchesPrefixes() || options.version() == TextAnalysis.ORIGINAL_VERSION) {
+            return null;
+        }
+        List<String> last = collect(withStopwords, WordTokenizer.trailingWord(query), false);
+        return last.isEmpty() || tokens.contains(last.getLast()) ? null : last.getLast();
+    }
+
+    /** Returns whether a token or a stop word of stored text has a prefix. Only for the prefix tokenizer. */
+    public boolean hasWordStartingWith(String text, String prefix) {
+        return anyToken(withStopwords, text, true, token -> token.startsWith(prefix));
+    }
+
+    /** Returns the tokens of a BM25 query, in no particular order. */
+    List<String> rankingTokens(String text) {
+        List<String> tokens = queryTokens(text);
+        if (isMultilingual()) {
+            tokens.addAll(queryTokens(String.join(" ", SingleCharacterWords.find(text))));
+        }
+        return tokens;
     }
 
     /** Returns whether a code point has the Unicode property White_Space. */

@@ -21,9 +21,12 @@ final class WordFolder {
     /** Ordering marks takes quadratic time. This is the limit for stream-safe text in Unicode Standard Annex 15. */
     private static final int MAX_CONSECUTIVE_MARKS = 30;
 
+    /** The marks of й, ў, ї, ѓ and ќ, which are letters of their own. Unlike that of ё, writers never omit them. */
+    private static final String CYRILLIC_LETTER_MARK = "(?<=[иИуУ])\\u0306|(?<=[іІ])\\u0308|(?<=[гГкК])\\u0301";
+
     /** General diacritics, and Hebrew and Arabic points. The marks of other scripts are not optional in writing. */
-    private static final Pattern ACCENT = Pattern.compile(
-            "[\\p{M}&&[\\u0300-\\u036f\\u0591-\\u06ed\\u1ab0-\\u1aff\\u1dc0-\\u1dff\\u20d0-\\u20ff\\ufe20-\\ufe2f]]");
+    private static final Pattern ACCENT = Pattern.compile("(?!" + CYRILLIC_LETTER_MARK + ")"
+            + "[\\p{M}&&[\\u0300-\\u036f\\u0591-\\u06ed\\u1ab0-\\u1aff\\u1dc0-\\u1dff\\u20d0-\\u20ff\\ufe20-\\ufe2f]]");
 
     private static final int MAX_ASCII_CHARS_PER_CHAR = 4;
 

@@ -35,6 +35,23 @@ final class WordTokenizer extends CharTokenizer {
         return codePoint >= 0x80 && UCharacter.hasBinaryProperty(codePoint, UProperty.DEFAULT_IGNORABLE_CODE_POINT);
     }
 
+    /** Returns the text after the last visible separator. */
+    static String trailingWord(String text) {
+        int start = text.length();
+        while (start > 0) {
+            int codePoint = text.codePointBefore(start);
+            if (!startsWord(codePoint) && !isMark(codePoint) && !isInvisible(codePoint)) {
+                break;
+            }
+            start -= Character.charCount(codePoint);
+        }
+        return text.substring(start);
+    }
+
+    private static boolean startsWord(int codePoint) {
+        return TextAnalysis.isAlphanumeric(codePoint) || TextAnalysis.isRadical(codePoint);
+    }
+
     /** Lucene calls this once for each code point, in order. */
     @Override
     protected boolean isTokenChar(int codePoint) {
@@ -43,7 +60,7 @@ final class WordTokenizer extends CharTokenizer {
         } else if (splitsOnlyAtWhitespace) {
             isInWord = !TextAnalyzer.isWhitespace(codePoint);
         } else if (!isMark(codePoint) && !isInvisible(codePoint)) {
-            isInWord = TextAnalysis.isAlphanumeric(codePoint) || TextAnalysis.isRadical(codePoint);
+            isInWord = startsWord(codePoint);
         }
         return isInWord;
     }

@@ -50,6 +50,10 @@ class TextSearchTest {
             word | ,'max_token_len':4 | cafe\u0301 crème | café | crème
             whitespace | | Cafe\u0301-Ｂar | café-bar | café
             prefix | ,'stopwords':'english' | the cre\u0300me theory | crè,the,the crème | me
+            prefix | ,'stopwords':'english' | lord of the rings | lord of,lord of the | the,lord a
+            word | ,'ascii_folding':true,'stemmer':{'type':'snowball','language':'ru'} | НОВЫЙ | новая | старая
+            word | ,'ascii_folding':true | мой ёж за\u0301мок їх | мой,еж,замок,їх | мои,іх
+            multilingual | ,'stopwords':{'languages':['chinese','ja','en']} | the 我们的仓库 | 仓库 | the
             word | ,'analysis_version':1 | cre\u0300me Straße | me,straße | crème,strasse
             """;
 
@@ -89,6 +93,21 @@ class TextSearchTest {
                         .isFalse();
             }
         }
+    }
+
+    @Test
+    void stopWordAtTheEndOfAPrefixQueryMayBeUnfinished() throws IOException {
+        TextAnalysis options =
+                TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX).stopwords(List.of("the"));
+        fixture.define(IndexFixture.BASE_SCHEMA.withIndex("t", PayloadIndex.text(options)));
+        store(List.of("quantum mechanics", "quantum theory", "quantum the"));
+
+        assertThat(finds(0, "quantum the", Filter.TextMode.ALL)).isFalse();
+        assertThat(finds(0, "quantum the ", Filter.TextMode.ALL)).isTrue();
+        assertThat(finds(1, "quantum the", Filter.TextMode.ALL)).isTrue();
+        assertThat(finds(2, "quantum the", Filter.TextMode.ALL)).isTrue();
+        assertThat(finds(1, "cat the", Filter.TextMode.ANY)).isTrue();
+        assertThat(finds(2, "cat the", Filter.TextMode.ANY)).isFalse();
     }
 
     @Test

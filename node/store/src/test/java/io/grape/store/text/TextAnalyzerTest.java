@@ -132,6 +132,14 @@ class TextAnalyzerTest {
     }
 
     @Test
+    void bm25SearchesForSingleCharactersOnlyBesideParticles() {
+        TextAnalyzer analyzer = new TextAnalyzer(TextAnalysis.DEFAULT.tokenizer(Tokenizer.MULTILINGUAL));
+        assertThat(analyzer.rankingTokens("猫の写真 図書館で 食べ物 我们的仓库 책을 가을 아이 고양이 차를 近所の犬"))
+                .filteredOn(token -> token.length() == 1)
+                .containsExactlyInAnyOrder("猫", "책", "차", "犬");
+    }
+
+    @Test
     void hostileTextHasBoundedTokens() {
         TextAnalyzer analyzer = new TextAnalyzer(TextAnalysis.DEFAULT.tokenizer(Tokenizer.MULTILINGUAL));
         assertThat(analyzer.documentTokens("x" + "\u0301\u0316".repeat(10_000)))
