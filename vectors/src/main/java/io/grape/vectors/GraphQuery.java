@@ -11,6 +11,7 @@ import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.unindexed.UnindexedScanner;
 import java.util.Arrays;
+import org.agrona.collections.Int2IntCounterMap;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.ContainerPointer;
 import org.roaringbitmap.IntIteratorFlyweight;
@@ -47,6 +48,12 @@ final class GraphQuery implements AutoCloseable {
     /** Cost of following ties at full precision, in graph searches. Rounded up, because a scan cannot miss any. */
     private static final int TIE_SEARCH_COST = 8;
 
+    /**
+     * Up to this many copies of a vector are usually also linked from the nodes around them. More depend on the edges among
+     * themselves, which the removal of nodes can cut.
+     */
+    private static final int MAX_LINKED_COPIES = GraphSearcher.MAX_NEIGHBORS / 2;
+
     private static final int WIDENING_FACTOR = 4;
     private static final int BATCH_ROWS = 32;
     private static final int SPECULATIVE_PREFETCH_ROWS = 4;
@@ -61,6 +68,7 @@ final class GraphQuery implements AutoCloseable {
     private final float tolerance;
     private final int[] batch = new int[BATCH_ROWS];
     private final IntIteratorFlyweight matchIterator = new IntIteratorFlyweight();
+    private final Int2IntCounterMap rowsByDistance = new Int2IntCounterMap(0);
     private long[] matchBits = {};
 
     private @Nullable RowFilter filter;
@@ -132,17 +140,19 @@ final class GraphQuery implements AutoCloseable {
             return SearchStrategy.EXACT_SCAN;
         }
         searcher.prepare(query);
-        boolean traversed = traverse(k, ef, nodesPerLiveRow(liveRows), indexedRows, out);
-        if (traversed) {
-            collectResults(k, out);
+        SearchStrategy strategy = SearchStrategy.EXACT_SCAN;
+        if (traverse(k, ef, nodesPerLiveRow(liveRows), indexedRows, out)) {
+            strategy = collectResults(k, SearchStrategy.GRAPH, out);
         } else {
             out.collectRange(0, indexedRows);
         }
-        boolean pruned = scanUnindexed(Math.max(ef, effectiveEf), out);
-        if (traversed) {
-            return SearchStrategy.GRAPH;
-        }
-        return pruned ? SearchStrategy.QUANTIZED_SCAN : SearchStrategy.EXACT_SCAN;
+        return overall(strategy, scanUnindexed(Math.max(ef, effectiveEf), out));
+    }
+
+    /** Returns the strategy to report, given the one for the indexed rows. */
+    @HotPath
+    private static SearchStrategy overall(SearchStrategy indexed, boolean prunedUnindexed) {
+        return indexed == SearchStrategy.EXACT_SCAN && prunedUnindexed ? SearchStrategy.QUANTIZED_SCAN : indexed;
     }
 
     private SearchStrategy searchFiltered(
@@ -158,16 +168,15 @@ final class GraphQuery implements AutoCloseable {
         searcher.prepare(query);
         double nodesPerMatch = nodesPerLiveRow(liveRows) * liveRows / matches;
         if (plan == SearchStrategy.ACORN && traverseMatches(k, ef, nodesPerMatch, matching.rows(), out)) {
-            collectResults(k, out);
+            SearchStrategy strategy = collectResults(k, plan, out);
             scanMatches(matching.rows(), indexedRows, planner.hasCodes(), out);
-            return plan;
+            return overall(strategy, planner.hasCodes());
         }
         if ((plan == SearchStrategy.POST_FILTER
                         || planner.isGraphCheaper(ef * nodesPerMatch, matches, indexedRows, matching.isExact()))
                 && traverse(k, ef, nodesPerMatch, matches, out)) {
-            collectResults(k, out);
-            scanUnindexed(effectiveEf, out);
-            return SearchStrategy.POST_FILTER;
+            SearchStrategy strategy = collectResults(k, SearchStrategy.POST_FILTER, out);
+            return overall(strategy, scanUnindexed(effectiveEf, out));
         }
         SearchStrategy scan = planner.scan(matching.rows().getLongCardinality(), k);
         scanMatches(matching.rows(), 0, scan == SearchStrategy.QUANTIZED_SCAN, out);
@@ -251,19 +260,52 @@ final class GraphQuery implements AutoCloseable {
         return false;
     }
 
-    /** Collects the best indexed rows after a graph search, including those that the graph cannot reach. */
+    /**
+     * Collects the best indexed rows after a graph search, including those that the graph cannot reach.
+     *
+     * @return {@code traversal}, or the kind of scan that replaced it
+     */
     @HotPath
-    private void collectResults(int k, RowCollector out) {
+    private SearchStrategy collectResults(int k, SearchStrategy traversal, RowCollector out) {
         int candidates = rescoreCandidates(k, out);
         if ((hasManyCompetitiveCopies(candidates, out) || endsAmongResults(k, out)) && !collectAllTies(out)) {
+            if (planner.scan(indexedRows, k) == SearchStrategy.QUANTIZED_SCAN && scanCodesForTies(k, out)) {
+                return SearchStrategy.QUANTIZED_SCAN;
+            }
             out.restart();
             out.collectRange(0, indexedRows);
-            return;
+            return SearchStrategy.EXACT_SCAN;
         }
         UnreachableNodes unreachable = searcher.unreachable();
         for (int i = 0; i < unreachable.count(); i++) {
             collectIfEligible(unreachable.row(i), out);
         }
+        return traversal;
+    }
+
+    /** Collects the results again from all indexed rows. Returns false if their codes left fewer than k. */
+    @HotPath
+    private boolean scanCodesForTies(int k, RowCollector out) {
+        out.restart();
+        searcher.onTie();
+        RowFilter exactFilter = filter != null && filter.isExact() ? filter : null;
+        int competitive = 0;
+        for (int row = 0; row < indexedRows; ) {
+            int count = 0;
+            for (; count < batch.length && row < indexedRows; row++) {
+                if (exactFilter == null || exactFilter.test(row)) {
+                    batch[count++] = row;
+                }
+            }
+            int retained = searcher.retainWithin(batch, count, threshold(out));
+            for (int i = 0; i < retained; i++) {
+                if (isEligible(batch[i], out) && out.collect(batch[i]) <= out.worstDistance()) {
+                    competitive++;
+                }
+            }
+            countBatch(count, retained);
+        }
+        return competitive >= k;
     }
 
     /**
@@ -322,7 +364,22 @@ final class GraphQuery implements AutoCloseable {
         int last = searcher.count() - 1;
         float worst = threshold(out);
         float margin = CUTOFF_STANDARD_ERRORS * searcher.error(last, worst) + RELATIVE_TOLERANCE * Math.abs(worst);
-        return searcher.estimate(last) <= worst + margin && out.distanceTo(searcher.row(last)) <= worst;
+        return searcher.estimate(last) <= worst + margin
+                && out.distanceTo(searcher.row(last)) <= worst
+                && (searcher.endsWithinTie() || tiesWithEarlierCandidate(last, out));
+    }
+
+    /** A long list can also end among the results without any tie, if few of its candidates are eligible. */
+    @HotPath
+    private boolean tiesWithEarlierCandidate(int candidate, RowCollector out) {
+        float distance = out.distanceTo(searcher.row(candidate));
+        for (int i = candidate - 1; i >= 0; i--) {
+            meter.charge(rows.strideBytes());
+            if (out.distanceTo(searcher.row(i)) == distance) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -333,9 +390,8 @@ final class GraphQuery implements AutoCloseable {
      */
     @HotPath
     private boolean collectAllTies(RowCollector out) {
-        if (searcher.hasLostNodes()) {
-            return false;
-        }
+        boolean hasLostNodes = searcher.hasLostNodes();
+        rowsByDistance.clear();
         out.restart();
         // Early termination depends on k, and must not decide which ties are reached.
         for (int i = 0; i < searcher.count(); i++) {
@@ -354,7 +410,11 @@ final class GraphQuery implements AutoCloseable {
                 }
             }
             int row = searcher.visitedRow(i);
-            if (out.distanceTo(row) <= threshold(out)) {
+            float distance = out.distanceTo(row);
+            if (distance <= threshold(out)) {
+                if (hasLostNodes && rowsByDistance.incrementAndGet(Float.floatToRawIntBits(distance)) > MAX_LINKED_COPIES) {
+                    return false;
+                }
                 if (!searcher.unreachable().contains(row) && isEligible(row, out)) {
                     out.collect(row);
                 }
@@ -417,10 +477,15 @@ final class GraphQuery implements AutoCloseable {
                     out.collect(batch[i]);
                 }
             }
-            scannedRows += retained;
-            estimatedRows += count - retained;
-            meter.charge((long) count * planner.dimension() + (long) retained * rows.strideBytes());
+            countBatch(count, retained);
         }
+    }
+
+    @HotPath
+    private void countBatch(int count, int retained) {
+        scannedRows += retained;
+        estimatedRows += count - retained;
+        meter.charge((long) count * planner.dimension() + (long) retained * rows.strideBytes());
     }
 
     @HotPath

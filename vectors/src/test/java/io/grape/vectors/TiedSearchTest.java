@@ -8,6 +8,7 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.SearchStrategy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +69,62 @@ class TiedSearchTest {
         float[] query = new float[64];
         query[0] = queryLength;
         checkPages(metric, vectors, List.of(query));
+    }
+
+    @Test
+    void onlyManyCopiesAreScannedForAfterRemovalsAndThePlanSaysSo() {
+        int dimension = 128;
+        float[] few = TestVectors.random(random, dimension);
+        float[] many = TestVectors.random(random, dimension);
+        try (PointStore store = PointStore.open(
+                        PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.COSINE)), 1L << 30));
+                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                Searcher searcher = store.newSearcher()) {
+            for (int row = 0; row < ROWS; row++) {
+                float[] vector = row % 500 == 0 ? few : row % 100 == 1 ? many : TestVectors.random(random, dimension);
+                store.upsert(0, row, 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
+            }
+            GraphSearchTest.drain(indexer);
+            for (int row = 2; row < ROWS; row += 5) {
+                store.remove(0, row);
+            }
+            GraphSearchTest.drain(indexer);
+
+            searcher.search(buffer(few), 0, 3, 16);
+            assertThat(IntStream.range(0, 3).mapToLong(searcher::idLow)).containsExactly(0L, 500L, 1000L);
+            assertThat(searcher.strategy()).isEqualTo(SearchStrategy.GRAPH);
+            assertThat(searcher.scannedRows()).isLessThan(ROWS / 4);
+
+            searcher.search(buffer(many), 0, 3, 16);
+            assertThat(IntStream.range(0, 3).mapToLong(searcher::idLow)).containsExactly(1L, 101L, 201L);
+            assertThat(searcher.strategy()).isEqualTo(SearchStrategy.QUANTIZED_SCAN);
+            assertThat(searcher.scannedRows()).isLessThan(ROWS / 4);
+        }
+    }
+
+    @Test
+    void filteredSearchWithoutTiesDoesNotLookForThem() {
+        int dimension = 8;
+        try (PointStore store = PointStore.open(PointStoreConfig.of(
+                        directory, List.of(Column.dense(0, dimension, Metric.EUCLIDEAN)), 1L << 30));
+                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                Searcher searcher = store.newSearcher()) {
+            for (int row = 0; row < ROWS; row++) {
+                store.upsert(0, row, 1, buffer(TestVectors.random(random, dimension)), 0, TestVectors.NO_PAYLOAD, 0, 0);
+            }
+            GraphSearchTest.drain(indexer);
+            RowFilter matches = RowFilter.of(RoaringBitmap.bitmapOf(
+                    IntStream.range(0, ROWS).filter(row -> row % 5 < 2).toArray()));
+            for (int i = 0; i < 100; i++) {
+                searcher.search(
+                        buffer(TestVectors.random(random, dimension)),
+                        0,
+                        6,
+                        new SearchParameters().ef(6).filter(matches));
+                assertThat(searcher.strategy()).isEqualTo(SearchStrategy.POST_FILTER);
+                assertThat(searcher.scannedRows()).isZero();
+            }
+        }
     }
 
     private void checkPages(Metric metric, List<float[]> vectors, List<float[]> queries) {
