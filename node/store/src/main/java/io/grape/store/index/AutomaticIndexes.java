@@ -63,6 +63,7 @@ final class AutomaticIndexes {
     /** The time at which each chosen field was last used. Copied on write. */
     private volatile Map<FieldKey, AtomicLong> lastUseNs = Map.of();
 
+    private volatile Set<FieldKey> adopted = Set.of();
     private @Nullable CollectionSchema schema;
     private boolean isMaintenanceScheduled;
 
@@ -156,10 +157,21 @@ final class AutomaticIndexes {
         }
     }
 
-    /** Indexes the fields that were chosen for another copy of the same points, as far as the limit allows. */
+    /**
+     * Indexes the fields that were chosen for another copy of the same points, as far as the limit allows. A field that
+     * has left the list since the last call counts as idle, so that its replacement need not wait.
+     */
     void adopt(Collection<FieldKey> fields) {
+        lastUseNs.forEach((field, usedNs) -> {
+            if (fields.contains(field)) {
+                recordUse(field);
+            } else if (adopted.contains(field)) {
+                usedNs.set(clock.nanoTime() - MIN_IDLE_NS);
+            }
+        });
+        adopted = Set.copyOf(fields);
         for (FieldKey field : fields) {
-            if (!recordUse(field)) {
+            if (!lastUseNs.containsKey(field)) {
                 add(field);
             }
         }

@@ -2,6 +2,7 @@ package io.grape.store.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +108,17 @@ class AutomaticIndexesTest {
         count("n = 2");
         scanAndIndex("first = true");
         assertThat(fixture.index.automaticPaths()).containsExactly("first", "n");
+    }
+
+    @Test
+    void followerAtTheLimitReplacesTheIndexThatItsLeaderReplaced() {
+        for (String path : List.of("a", "b")) {
+            fixture.automatic.adopt(List.of(
+                    new FieldKey(PayloadPath.parse(path), IndexType.KEYWORD),
+                    new FieldKey(PayloadPath.parse("n"), IndexType.FLOAT)));
+            fixture.runAutomatic();
+            assertThat(fixture.index.automaticPaths()).containsExactly(path, "n");
+        }
     }
 
     @Test
