@@ -412,7 +412,8 @@ final class GraphQuery implements AutoCloseable {
             int row = searcher.visitedRow(i);
             float distance = out.distanceTo(row);
             if (distance <= threshold(out)) {
-                if (hasLostNodes && rowsByDistance.incrementAndGet(Float.floatToRawIntBits(distance)) > MAX_LINKED_COPIES) {
+                if (hasLostNodes
+                        && rowsByDistance.incrementAndGet(Float.floatToRawIntBits(distance)) > MAX_LINKED_COPIES) {
                     return false;
                 }
                 if (!searcher.unreachable().contains(row) && isEligible(row, out)) {

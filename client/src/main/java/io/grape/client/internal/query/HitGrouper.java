@@ -101,21 +101,22 @@ final class HitGrouper {
 
     private void completeInRounds(List<StageHit> firstHits) {
         Set<PointId> candidates = idsOf(firstHits);
-        repeat(() -> lacksKeys() ? Grouping.hasOtherKey(path, groups().keySet()) : null);
+        repeat(candidates, () -> lacksKeys() ? Grouping.hasOtherKey(path, groups().keySet()) : null);
         keepCurrentKeys();
-        repeat(() -> unfilledKeys().isEmpty() ? null : Grouping.hasAnyKey(path, unfilledKeys()));
-        if (hasRelativeScores() && candidates.addAll(idsOf(best))) {
-            // Each round scored its hits as if they were the best of all. One ranking makes the scores comparable.
-            best = run(withLimits(query, candidates.size()).where(Filter.hasId(List.copyOf(candidates))));
-        }
+        repeat(candidates, () -> unfilledKeys().isEmpty() ? null : Grouping.hasAnyKey(path, unfilledKeys()));
         Float threshold = query.scoreThreshold();
         if (hasRelativeScores() && threshold != null) {
             best = best.stream().filter(hit -> hit.score() >= threshold).toList();
         }
     }
 
-    /** Adds the hits that match a filter on the keys, until there is no filter or no further hit. */
-    private void repeat(Supplier<@Nullable Filter> wantedKeys) {
+    /**
+     * Adds the hits that match a filter on the keys, until there is no filter or no further hit.
+     *
+     * @param candidates the points to rank together if scores are relative; receives the best hits of each round
+     */
+    private void repeat(Set<PointId> candidates, Supplier<@Nullable Filter> wantedKeys) {
+        boolean hasNewHits = false;
         Set<PointId> seen = idsOf(best);
         int roundsWithoutKeys = 0;
         int minLimit = 0;
@@ -126,15 +127,22 @@ final class HitGrouper {
             int selected = best.size();
             add(hits);
             seen.addAll(idsOf(hits));
-            if (best.size() == selected) {
-                minLimit = Math.min(MAX_ROUND_HITS, 4 * hits.size());
-                roundsWithoutKeys++;
-            }
+            hasNewHits |= !hits.isEmpty();
+            candidates.addAll(idsOf(grouping.select(hits)));
+            boolean hasProgressed = best.size() != selected;
+            minLimit = Math.clamp((hasProgressed ? 2L : 4L) * hits.size(), minLimit, MAX_ROUND_HITS);
+            roundsWithoutKeys += hasProgressed ? 0 : 1;
             if (isExhaustive(round, hits)
                     || (roundsWithoutKeys == MAX_ROUNDS_WITHOUT_KEYS
                             && !query.prefetch().isEmpty())) {
-                return;
+                break;
             }
+        }
+        if (hasRelativeScores() && hasNewHits) {
+            // Each round scored its hits as if they were the best of all. One ranking makes the scores comparable.
+            candidates.addAll(idsOf(best));
+            QueryRequest all = withLimits(query.scoreThreshold(null), candidates.size());
+            best = grouping.select(run(all.where(Filter.hasId(List.copyOf(candidates)))));
         }
     }
 

@@ -11,6 +11,7 @@ import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.Expression;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.GroupsRequest;
@@ -217,6 +218,35 @@ class CoordinatorTest {
                         group -> group.lookup() != null)
                 .containsExactly(tuple("a", PointId.list(1, 2), false), tuple(40L, PointId.list(4, 5), true));
         assertThat(sent(1).grouping()).isEqualTo(new Grouping(2, 2, List.of(40L)));
+    }
+
+    @Test
+    void formulaChoosesTheKeysAfterRankingAllRoundsTogether() {
+        StageHit a = hit(1, 0.9f, "a");
+        StageHit b = hit(2, 5, "b");
+        StageHit c = hit(3, 4, "c");
+        for (StageResult round : List.of(points(a), points(b, c), points(b, c, a))) {
+            reply(round, points());
+            reply(round, points());
+        }
+        QueryRequest formula = QueryRequest.formula(Expression.score(), nearest(1));
+        assertThat(coordinator.groups(formula.limit(2).groupBy("k").groupSize(1)))
+                .extracting(HitGroup::key)
+                .containsExactly("b", "c");
+        assertThat(sent(4).request().limit()).isEqualTo(3);
+    }
+
+    @Test
+    void roundsWidenTheirPrefetchesWhileTheyFindKeys() {
+        for (long key = 0; key < 3; key++) {
+            StageResult round = points(hit(2 * key, 1, key), hit(2 * key + 1, 1, key));
+            reply(round, points());
+            reply(round, points());
+        }
+        QueryRequest rescored = nearest(1).prefetch(nearest(1).limit(2));
+        assertThat(coordinator.groups(rescored.limit(3).groupBy("k").groupSize(1)))
+                .hasSize(3);
+        assertThat(sent(4).request().limit()).isEqualTo(4);
     }
 
     @Test

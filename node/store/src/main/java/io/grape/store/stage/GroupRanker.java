@@ -66,6 +66,8 @@ final class GroupRanker {
     private List<String> indexes = List.of();
     private Metric metric = Metric.DOT;
     private boolean hasScanned;
+    private boolean hasSkippedFoundKeys;
+    private boolean wasLastSearchAScan;
     private long payloadsRead;
 
     /** The selected hits, best first, followed by those offered since the last {@link #select}. */
@@ -105,13 +107,13 @@ final class GroupRanker {
     List<RowRanker.Entry> rank() {
         if (wanted.isEmpty()) {
             if (!searchForKeys()) {
-                // Reports the scan, so that the field gets an automatic index for this type of key.
-                lookUp(foundKeys).scanCandidates();
-                scan(matching(Filter.all()).candidates());
+                reportScan(foundKeys);
+                hasSkippedFoundKeys = !indexes.isEmpty();
+                scan(matching(hasSkippedFoundKeys ? Grouping.hasOtherKey(path, foundKeys) : Filter.all())
+                        .candidates());
             }
         } else {
-            RoaringBitmap candidates = lookUp(grouping.keys()).scanCandidates();
-            candidates.and(matching(Filter.all()).candidates());
+            RoaringBitmap candidates = reportScan(grouping.keys());
             if (!searchEachKey(candidates.getLongCardinality())) {
                 scan(candidates);
             }
@@ -121,6 +123,13 @@ final class GroupRanker {
                 .map(hit -> new RowRanker.Entry(
                         view.find(hit.id().high(), hit.id().low()), hit.id(), hit.score(), hit.orderValue()))
                 .toList();
+    }
+
+    /** Returns the rows that may match the filter and have one of the keys, and counts them towards an automatic index. */
+    private RoaringBitmap reportScan(Collection<Object> keys) {
+        return context.searcher()
+                .restrict(lookUp(keys), matching(Filter.all()).candidates())
+                .scanCandidates();
     }
 
     /** Selects the rows with any of the keys, and records the indexes if they cover every type among the keys. */
@@ -151,6 +160,10 @@ final class GroupRanker {
             select();
             if (foundKeys.size() == grouping.limit() || entries.size() < limit) {
                 return true;
+            }
+            if (wasLastSearchAScan && !isFirst) {
+                // Each further search would score the remaining rows again, and might find only one key.
+                return false;
             }
             if (indexes.isEmpty() || (foundKeys.size() == known && !isFirst)) {
                 if (limit == MAX_SEARCH_HITS) {
@@ -224,6 +237,7 @@ final class GroupRanker {
         RowRanker ranker = new RowRanker(context, points, rows);
         List<RowRanker.Entry> entries = ranker.rank(vectors, limit);
         metric = ranker.metric();
+        wasLastSearchAScan = ranker.hasScoredEveryRow();
         return entries;
     }
 
@@ -291,7 +305,7 @@ final class GroupRanker {
     StagePlan plan() {
         return new StagePlan(
                 hasScanned ? "group_scan" : "group_search",
-                hasScanned && lastKeysBestHit == null,
+                hasScanned && !hasSkippedFoundKeys && lastKeysBestHit == null,
                 offeredRows.getLongCardinality(),
                 indexes,
                 0,

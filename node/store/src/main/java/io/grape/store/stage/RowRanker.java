@@ -36,13 +36,23 @@ final class RowRanker {
     /** The score of a query that computes none. */
     private static final float NO_SCORE = 1;
 
+    private static final String EXACT_SCAN = "exact_scan";
+
+    /** Share of the candidates from which a filter counts as broad. Below one half, to allow for sampling error. */
+    private static final double BROAD_SELECTIVITY = 0.4;
+
+    /** Number of best rows, per hit and at least, among which a broad filter is expected to match enough. */
+    private static final int UNFILTERED_ROWS_PER_HIT = 4;
+
+    private static final int MIN_UNFILTERED_ROWS = 4096;
+
     private final StageContext context;
     private final StoreView view;
     private final Stage.Points stage;
     private final QueryRequest request;
     private final RowSelection selection;
     private Metric metric = Metric.DOT;
-    private String strategy = "exact_scan";
+    private String strategy = EXACT_SCAN;
     private long scanned;
     private @Nullable Hits denseHits;
 
@@ -121,13 +131,13 @@ final class RowRanker {
                     .toList();
         }
         RowScorer scorer = vectors.scorer(target);
-        return scan(row -> Similarity.toScore(metric, scorer.similarity(row)), limit);
+        return scanVectors(row -> Similarity.toScore(metric, scorer.similarity(row)), limit);
     }
 
     private List<Entry> byExamples(VectorQuery vectors, int limit) {
         ExampleQuery examples = vectors.denseExamples();
         return examples == null
-                ? scan(vectors.exampleScorer(), limit)
+                ? scanVectors(vectors.exampleScorer(), limit)
                 : entries(view.searchByExamples(vectors.column(), examples, limit, searchParameters(vectors, limit)));
     }
 
@@ -208,11 +218,38 @@ final class RowRanker {
         return page;
     }
 
+    /**
+     * Gives the same result as {@link #scan}. A grouped query may need two more passes over the payloads that match, so it
+     * tests a broad filter without an index only on the best rows.
+     */
+    private List<Entry> scanVectors(IntToDoubleFunction scorer, int limit) {
+        if (stage.groupBy() != null && !selection.isAll() && !selection.isExact()) {
+            RoaringBitmap candidates = selection.candidates();
+            if (selection.estimate() >= BROAD_SELECTIVITY * Math.min(view.size(), candidates.getLongCardinality())) {
+                int width = Math.max(MIN_UNFILTERED_ROWS, UNFILTERED_ROWS_PER_HIT * limit);
+                List<Entry> best =
+                        scanRows(candidates, row -> view.isLive(row) ? scorer.applyAsDouble(row) : Double.NaN, width);
+                List<Entry> matches = best.stream()
+                        .filter(entry -> selection.test(entry.row()))
+                        .limit(limit)
+                        .toList();
+                if (matches.size() == limit || best.size() < width) {
+                    return matches;
+                }
+            }
+        }
+        return scan(scorer, limit);
+    }
+
     /** Scores every selected row, and skips those that score NaN. */
     private List<Entry> scan(IntToDoubleFunction scorer, int limit) {
+        return scanRows(selection.rows(), scorer, limit);
+    }
+
+    private List<Entry> scanRows(RoaringBitmap candidates, IntToDoubleFunction scorer, int limit) {
         Comparator<Entry> order = Ranking.byScore(Ranking.isAscending(metric), Entry::score, Entry::id);
         PriorityQueue<Entry> worstFirst = new PriorityQueue<>(order.reversed());
-        for (IntIterator rows = selection.rows().getIntIterator(); rows.hasNext(); ) {
+        for (IntIterator rows = candidates.getIntIterator(); rows.hasNext(); ) {
             countRow();
             int row = rows.next();
             Entry entry = entry(row, scorer.applyAsDouble(row));
@@ -234,6 +271,11 @@ final class RowRanker {
 
     private Entry entry(int row, double score) {
         return new Entry(row, context.idOf(row), score, null);
+    }
+
+    /** Returns whether {@link #rank} scored every selected row at full precision. */
+    boolean hasScoredEveryRow() {
+        return strategy.equals(EXACT_SCAN);
     }
 
     /** Returns the metric of the scores from {@link #rank}. */

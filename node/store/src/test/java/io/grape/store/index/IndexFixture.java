@@ -42,9 +42,13 @@ final class IndexFixture implements AutoCloseable {
     }
 
     IndexFixture(Path directory, CollectionSchema schema, int maxAutomatic) {
+        this(directory, schema, maxAutomatic, SPARSE);
+    }
+
+    IndexFixture(Path directory, CollectionSchema schema, int maxAutomatic, Column column) {
         this.maxAutomatic = maxAutomatic;
         this.automaticDirectory = directory.resolve("automatic");
-        this.config = PointStoreConfig.of(directory.resolve("store"), List.of(SPARSE), 1L << 32);
+        this.config = PointStoreConfig.of(directory.resolve("store"), List.of(column), 1L << 32);
         this.indexDirectory = directory.resolve("index");
         this.schema = schema;
         open();
