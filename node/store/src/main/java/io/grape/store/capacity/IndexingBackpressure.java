@@ -92,6 +92,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
     /** Admits writes to one collection. Confined to the thread that samples the workload. */
     public final class Gate {
         private long requiredProgress;
+        private long lastProgress;
         private long requiredSequence;
         private long lastBatchNs;
         private int lastBatchPoints;
@@ -110,9 +111,15 @@ public final class IndexingBackpressure implements IndexingPolicy {
          */
         @HotPath
         public boolean shouldThrottle(VectorCollection collection, int points) {
+            long progress = collection.indexingProgress();
+            // A graph that is dropped takes its progress with it, which the others need not make up for.
+            if (progress < lastProgress) {
+                requiredProgress = 0;
+            }
+            lastProgress = progress;
             if (collection.isBacklogFull()) {
                 // An exempt bulk load may have left hours of work, so slow other writes down instead of stopping them.
-                if (collection.indexingProgress() < requiredProgress) {
+                if (progress < requiredProgress) {
                     return true;
                 }
                 charge(collection, points);
@@ -130,7 +137,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
                 // This batch starts a bulk load. Admit it and make the next batch wait.
             } else if (collection.backlogBytes() > 2 * duringSearchBytes) {
                 // Large backlog: wait until indexing has made up for the previous write.
-                if (collection.indexingProgress() < requiredProgress && !isLowRate(points)) {
+                if (progress < requiredProgress && !isLowRate(points)) {
                     return true;
                 }
             } else if (isBatch && (isBatchPending(collection) || isRateLimited())) {
@@ -151,7 +158,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
         @HotPath
         private void charge(VectorCollection collection, int points) {
             long rows = INDEXED_ROWS_PER_WRITTEN_ROW * collection.growingGraphs() * points;
-            requiredProgress = Math.max(requiredProgress, collection.indexingProgress() + rows);
+            requiredProgress = Math.max(requiredProgress, lastProgress + rows);
         }
 
         /**

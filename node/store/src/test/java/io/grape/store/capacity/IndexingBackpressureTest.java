@@ -177,21 +177,42 @@ class IndexingBackpressureTest {
         }
     }
 
-    @Test
-    void fullBacklogShrinksWithSeveralVectorsPerPoint(@TempDir Path directory) {
+    private static VectorCollection openWithThreeFullBacklogs(Path directory) {
         List<Column> columns = IntStream.range(0, 3)
                 .mapToObj(id -> Column.dense(id, 2, Metric.EUCLIDEAN))
                 .toList();
-        try (VectorCollection points = VectorCollection.open(
-                PointStoreConfig.of(directory, columns, 1L << 30), new IndexConfig(true, 1, 1, GraphConfig::of))) {
-            for (int id = 0; id < 300; id++) {
-                Row row = new Row().reset(0, id, 1);
-                for (Column column : columns) {
-                    row.putDense(column, new float[] {id, column.id()});
-                }
-                points.points().put(row);
+        VectorCollection points = VectorCollection.open(
+                PointStoreConfig.of(directory, columns, 1L << 30), new IndexConfig(true, 1, 1, GraphConfig::of));
+        for (int id = 0; id < 300; id++) {
+            Row row = new Row().reset(0, id, 1);
+            for (Column column : columns) {
+                row.putDense(column, new float[] {id, column.id()});
             }
-            points.points().publish();
+            points.points().put(row);
+        }
+        points.points().publish();
+        return points;
+    }
+
+    @Test
+    void droppingAVectorDoesNotLengthenTheWait(@TempDir Path directory) {
+        try (VectorCollection points = openWithThreeFullBacklogs(directory)) {
+            IndexingBackpressure.Gate gate = IndexingBackpressure.NONE.newGate();
+            points.buildWork(100);
+            assertThat(gate.shouldThrottle(points, 10)).isFalse();
+
+            points.setColumns(points.points().columns().subList(0, 1));
+            indexRows(points, 60);
+
+            assertThat(points.isBacklogFull()).isTrue();
+            assertThat(gate.shouldThrottle(points, 10)).isFalse();
+            assertThat(gate.shouldThrottle(points, 10)).isTrue();
+        }
+    }
+
+    @Test
+    void fullBacklogShrinksWithSeveralVectorsPerPoint(@TempDir Path directory) {
+        try (VectorCollection points = openWithThreeFullBacklogs(directory)) {
             IndexingBackpressure.Gate gate = IndexingBackpressure.NONE.newGate();
             int admitted = 0;
             for (int row = 0; row < 100; row++) {
