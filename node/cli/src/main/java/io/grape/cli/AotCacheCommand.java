@@ -18,11 +18,14 @@ import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -156,7 +159,9 @@ final class AotCacheCommand implements Callable<Integer> {
                     "rebalancing to finish",
                     TIMEOUT,
                     () -> !client.shards().rebalance().isRunning());
-            fetchHttpEndpoints(node.awaitGateway().orElseThrow());
+            Gateway gateway = node.awaitGateway().orElseThrow();
+            fetchHttpEndpoints(gateway);
+            upsertAndSearchOverRest(gateway);
             client.admin().drain(joining.nodeId());
             Await.until(
                     "the new node to drain",
@@ -181,6 +186,28 @@ final class AotCacheCommand implements Callable<Integer> {
                 .filter(group -> group.phase() == ReplicaPlacement.Phase.SERVING)
                 .count();
         return serving == groups && placement.isSettled();
+    }
+
+    /** Without the cache, loading classes takes most of the time of a node's first request. */
+    private static void upsertAndSearchOverRest(Gateway gateway) throws IOException {
+        String points = gateway.httpUrl() + "/collections/points/points";
+        String vector = Arrays.toString(new float[DIMENSION]);
+        send("PUT", points + "?wait=true", """
+                {"points": [{"id": 1, "vector": %s, "payload": {"a": 1}}]}""".formatted(vector));
+        send("POST", points + "/query", """
+                {"query": %s, "filter": {"must": [{"key": "a", "match": {"value": 1}}]}, "with_payload": true}""".formatted(vector));
+    }
+
+    private static void send(String method, String url, String json) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(url).toURL().openConnection();
+        connection.setRequestMethod(method);
+        connection.setRequestProperty("Content-Type", "application/json");
+        connection.setDoOutput(true);
+        connection.getOutputStream().write(json.getBytes(StandardCharsets.UTF_8));
+        try (InputStream in = connection.getInputStream()) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
     }
 
     private static void fetchHttpEndpoints(Gateway gateway) throws IOException {

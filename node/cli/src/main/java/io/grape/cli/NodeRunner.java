@@ -5,14 +5,10 @@ import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** Runs a node in the foreground of the current process. */
 final class NodeRunner {
-    private static final long STARTUP_GC_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
-
     private NodeRunner() {}
 
     /**
@@ -24,21 +20,14 @@ final class NodeRunner {
         try (ServedNode served = ServedNode.launch(config, bootstrapPolicy)) {
             // On SIGTERM or SIGINT, the JVM waits for this hook to close the node before exiting.
             Runtime.getRuntime().addShutdownHook(new Thread(served::close, "stop-node"));
-            printBanner(config, served.awaitGateway(), out);
-            runStartupGc();
+            Optional<Gateway> gateway = served.awaitGateway();
+            // Promotes the objects of startup while the groups are still recovering and electing. Otherwise the first
+            // young collections would copy them, and pause a node that is by then serving requests.
+            System.gc();
+            printBanner(config, gateway, out);
             served.node().awaitShutdown();
         }
         return ExitCode.OK;
-    }
-
-    /**
-     * Promotes long-lived startup objects to the old generation. Otherwise the first two young collections would copy
-     * them and pause a node that is by then leading groups. The short delay lets a single node serve its first
-     * requests, and ends before a cluster relies on the node.
-     */
-    private static void runStartupGc() {
-        LockSupport.parkNanos(STARTUP_GC_DELAY_NS);
-        System.gc();
     }
 
     private static void printBanner(NodeConfig config, Optional<Gateway> gateway, PrintWriter out) {
