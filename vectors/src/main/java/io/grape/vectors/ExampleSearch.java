@@ -15,6 +15,7 @@ import java.lang.foreign.Arena;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.PriorityQueue;
+import org.agrona.collections.Int2IntCounterMap;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.PeekableIntIterator;
 
@@ -57,6 +58,9 @@ final class ExampleSearch {
     private final PriorityQueue<Candidate> unexpanded = new PriorityQueue<>();
     /** The {@code ef} smallest distinct keys of the eligible expanded rows, ascending and padded with infinity. */
     private float[] bestKeys = {};
+
+    /** Number of competitive rows with each score. */
+    private final Int2IntCounterMap rowsByKey = new Int2IntCounterMap(0);
 
     private long visitedRows;
     private long scannedRows;
@@ -147,12 +151,15 @@ final class ExampleSearch {
         return true;
     }
 
-    /** Expands the best candidates. Returns false if it runs out of them, or has cost as much as a scan. */
+    /**
+     * Expands the best candidates. Returns false if it runs out of them, has cost as much as a scan, or meets so many
+     * copies of a vector that the edges may not lead to all of them.
+     */
     private boolean expand(GraphSearcher graph, int k, int ef) {
         double width = Math.max(k, ef * INITIAL_WIDTH);
         while (!unexpanded.isEmpty() && isCheaperThanScan(visitedRows / VISITS_PER_EF)) {
             if (unexpanded.element().guideKey() > bestKeys[(int) width - 1]) {
-                return true;
+                return rowsByKey.maxValue() <= GraphQuery.MAX_LINKED_COPIES;
             }
             Candidate next = unexpanded.remove();
             // Each result that the nearest searches missed suggests that they missed more.
@@ -192,6 +199,7 @@ final class ExampleSearch {
         }
         boolean isCompetitive = key <= topK.threshold();
         if (isCompetitive) {
+            rowsByKey.incrementAndGet(Float.floatToRawIntBits(key));
             topK.offer(key, row);
         }
         return isCompetitive;

@@ -50,9 +50,9 @@ final class GraphQuery implements AutoCloseable {
 
     /**
      * Up to this many copies of a vector are usually also linked from the nodes around them. More depend on the edges among
-     * themselves, which the removal of nodes can cut.
+     * themselves, which pruning and the removal of nodes can cut.
      */
-    private static final int MAX_LINKED_COPIES = GraphSearcher.MAX_NEIGHBORS / 2;
+    static final int MAX_LINKED_COPIES = GraphSearcher.MAX_NEIGHBORS / 2;
 
     private static final int WIDENING_FACTOR = 4;
     private static final int BATCH_ROWS = 32;
@@ -390,7 +390,6 @@ final class GraphQuery implements AutoCloseable {
      */
     @HotPath
     private boolean collectAllTies(RowCollector out) {
-        boolean hasLostNodes = searcher.hasLostNodes();
         rowsByDistance.clear();
         out.restart();
         // Early termination depends on k, and must not decide which ties are reached.
@@ -412,8 +411,7 @@ final class GraphQuery implements AutoCloseable {
             int row = searcher.visitedRow(i);
             float distance = out.distanceTo(row);
             if (distance <= threshold(out)) {
-                if (hasLostNodes
-                        && rowsByDistance.incrementAndGet(Float.floatToRawIntBits(distance)) > MAX_LINKED_COPIES) {
+                if (rowsByDistance.incrementAndGet(Float.floatToRawIntBits(distance)) > MAX_LINKED_COPIES) {
                     return false;
                 }
                 if (!searcher.unreachable().contains(row) && isEligible(row, out)) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Pages through rows with equal scores, whose 128-bit ids are unrelated to the order of insertion. */
@@ -71,8 +72,9 @@ class TiedSearchTest {
         checkPages(metric, vectors, List.of(query));
     }
 
-    @Test
-    void onlyManyCopiesAreScannedForAfterRemovalsAndThePlanSaysSo() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyManyCopiesAreScannedForAndThePlanSaysSo(boolean removesRows) {
         int dimension = 128;
         float[] few = TestVectors.random(random, dimension);
         float[] many = TestVectors.random(random, dimension);
@@ -85,7 +87,7 @@ class TiedSearchTest {
                 store.upsert(0, row, 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
             GraphSearchTest.drain(indexer);
-            for (int row = 2; row < ROWS; row += 5) {
+            for (int row = 2; removesRows && row < ROWS; row += 5) {
                 store.remove(0, row);
             }
             GraphSearchTest.drain(indexer);

@@ -203,15 +203,6 @@ public final class GraphSearcher implements AutoCloseable {
         return search.beam().endsWithinTie();
     }
 
-    /**
-     * Returns whether nodes are known to have been removed, which can disconnect the copies of a vector. Unlike the
-     * consolidation's state, the surplus of growth samples survives restarts and compaction.
-     */
-    @HotPath
-    public boolean hasLostNodes() {
-        return graph.consolidation().sequence() > 0 || graph.growth().samples() > graph.nodeCount();
-    }
-
     /** Returns the number of distinct rows that the last search and {@link #visitNeighbors} have reached. */
     @HotPath
     public int visitedCount() {

@@ -200,6 +200,27 @@ class ExampleRankingTest {
     }
 
     @Test
+    void manyCopiesAreScannedForBecauseTheirEdgesMayBeCut(@TempDir Path directory) {
+        try (RankedStore repaired = new RankedStore(directory, DIMENSION, Metric.COSINE)) {
+            for (int id = POINTS - 1; id >= 0; id--) {
+                repaired.put(id, word(id % 25 == 0 ? POINTS : id));
+            }
+            repaired.index();
+            for (int id = 0; id < POINTS; id += 3) {
+                repaired.points.remove(0, id);
+            }
+            repaired.index();
+
+            QueryRequest request = QueryRequest.discover(Vector.dense(word(POINTS)));
+            StageResult.Points result = repaired.run(request.ef(EF));
+            assertThat(scores(result)).isEqualTo(scores(repaired.run(request.exact(true))));
+            assertThat(result.plan().exact()).isTrue();
+            QueryRequest withoutCopies = QueryRequest.discover(Vector.dense(word(1)));
+            assertThat(repaired.run(withoutCopies.ef(EF)).plan().exact()).isFalse();
+        }
+    }
+
+    @Test
     void unindexedRowIsFound() {
         assertThat(store.run(QueryRequest.discover(Vector.dense(word(POINTS - 1)))
                                 .ef(EF))
