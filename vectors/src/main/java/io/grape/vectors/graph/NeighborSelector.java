@@ -8,7 +8,7 @@ import java.util.Arrays;
  *
  * <p>Candidates are considered nearest first, and a candidate is pruned if it is closer to a selected neighbor than
  * to the base node. This is the HNSW heuristic (Malkov and Yashunin, Algorithm 4), or RobustPrune with alpha 1
- * (DiskANN, section 2.3). Only one duplicate of the base vector counts as diverse, and ties do not prune, so every
+ * (DiskANN, section 2.3). Only a few duplicates of the base vector count as diverse, and ties do not prune, so every
  * duplicate keeps edges to other vectors.
  *
  * <p>Not thread-safe. The caller must hold a reader pin.
@@ -16,6 +16,12 @@ import java.util.Arrays;
 final class NeighborSelector {
     /** Ciura, "Best increments for the average case of Shellsort", 2001. */
     private static final int[] GAPS = {701, 301, 132, 57, 23, 10, 4, 1};
+
+    /**
+     * A new duplicate is linked in both directions with the four newest ones. Keeping those edges keeps all duplicates
+     * connected, whereas with one edge each they split into islands.
+     */
+    private static final int MAX_DUPLICATES = 8;
 
     /** Holds the base node, followed by the candidates. */
     private final NodeDistances distances;
@@ -138,13 +144,16 @@ final class NeighborSelector {
 
     @HotPath
     private boolean isDiverse(int candidate, float distance, long skipped) {
+        if (distance == 0) {
+            return selectedCount < MAX_DUPLICATES;
+        }
 
         for (int i = 0; i < selectedCount; i++) {
             if ((skipped & 1L << selectedCandidates[i]) != 0) {
                 continue;
             }
             float distanceToSelected = distances.between(1 + candidate, 1 + selectedCandidates[i]);
-            if (distanceToSelected < distance || (distance == 0 && distanceToSelected == 0)) {
+            if (distanceToSelected < distance) {
                 return false;
             }
         }
