@@ -39,7 +39,7 @@ public record Grouping(int limit, int size, List<Object> keys) {
         for (StageHit hit : bestFirst) {
             for (Object key : hit.groupKeys()) {
                 if (groups.size() < limit && (wanted.isEmpty() || wanted.contains(key))) {
-                    groups.computeIfAbsent(key, _ -> new LinkedHashMap<>());
+                    groups.computeIfAbsent(key, absent -> new LinkedHashMap<>());
                 }
                 Map<PointId, StageHit> group = groups.get(key);
                 if (group != null && group.size() < size) {
