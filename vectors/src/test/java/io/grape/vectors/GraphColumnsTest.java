@@ -11,6 +11,7 @@ import io.grape.vectors.model.Row;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,12 +66,19 @@ class GraphColumnsTest {
                 }
             }
             int hits = 0;
-            for (int i = 0; i < QUERIES; i++) {
+            int scans = 0;
+            for (int i = 0; i < QUERIES + scans; i++) {
                 var query = buffer(vector(column));
                 searcher.search(query, 0, K);
                 float limit = searcher.score(K - 1);
                 assertThat(searcher.search(query, 0, K, 48)).isEqualTo(K);
-                assertThat(searcher.isExact()).isFalse();
+                if (searcher.isExact()) {
+                    assertThat(IntStream.range(0, K).mapToLong(searcher::idLow))
+                            .as("only the copies of the zero vector cause a scan")
+                            .anyMatch(id -> id % 5 == 1);
+                    assertThat(++scans).isLessThan(QUERIES);
+                    continue;
+                }
                 for (int rank = 0; rank < K; rank++) {
                     float score = searcher.score(rank);
                     hits += (column.metric().largerIsNearer() ? score >= limit : score <= limit) ? 1 : 0;

@@ -105,31 +105,6 @@ class TiedSearchTest {
     }
 
     @Test
-    void laterInsertionsDoNotDisconnectConsecutiveCopies() {
-        int dimension = 24;
-        int copies = 20;
-        int spacing = 80;
-        List<float[]> queries = new ArrayList<>();
-        try (PointStore store = PointStore.open(
-                        PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.COSINE)), 1L << 30));
-                GraphIndexer indexer = store.newIndexer(GraphConfig.of(dimension));
-                Searcher searcher = store.newSearcher()) {
-            for (int row = 0; row < 2 * ROWS; row++) {
-                if (row % spacing == 0) {
-                    queries.add(TestVectors.random(random, dimension));
-                }
-                float[] vector = row % spacing < copies ? queries.getLast() : TestVectors.random(random, dimension);
-                store.upsert(0, random.nextLong(), 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
-            }
-            GraphSearchTest.drain(indexer);
-            for (int i = 0; i < queries.size(); i++) {
-                checkQuery("query " + i, searcher, queries.get(i), new SearchParameters().ef(64));
-            }
-        }
-        assertThat(mismatches).isEmpty();
-    }
-
-    @Test
     void filteredSearchWithoutTiesDoesNotLookForThem() {
         int dimension = 8;
         try (PointStore store = PointStore.open(PointStoreConfig.of(

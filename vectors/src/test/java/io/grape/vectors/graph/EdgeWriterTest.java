@@ -94,6 +94,25 @@ class EdgeWriterTest {
         assertThat(nodes.inDegree(50)).isZero();
     }
 
+    @Test
+    void edgesToEightDuplicatesAreProtectedBesideThoseToOtherVectors() {
+        int firstDistinct = 40;
+        CollinearRows rows = new CollinearRows(arena, NODES) {
+            @Override
+            public long address(int row) {
+                return super.address(row < firstDistinct ? 0 : row);
+            }
+        };
+        NeighborSelector amongDuplicates = new NeighborSelector(new NodeDistances(nodes, rows));
+        amongDuplicates.reset(0);
+        IntStream.range(1, NODES).forEach(amongDuplicates::add);
+
+        amongDuplicates.select();
+
+        assertThat(IntStream.range(0, amongDuplicates.diverseCount()).map(amongDuplicates::selected))
+                .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, firstDistinct);
+    }
+
     private void addSecondIncomingEdges() {
         for (int node = 1; node < NODES; node++) {
             if (nodes.inDegree(node) == 1) {
