@@ -8,10 +8,10 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.SearchStrategy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,19 +66,12 @@ class GraphColumnsTest {
                 }
             }
             int hits = 0;
-            int scans = 0;
-            for (int i = 0; i < QUERIES + scans; i++) {
+            for (int i = 0; i < QUERIES; i++) {
                 var query = buffer(vector(column));
                 searcher.search(query, 0, K);
                 float limit = searcher.score(K - 1);
                 assertThat(searcher.search(query, 0, K, 48)).isEqualTo(K);
-                if (searcher.isExact()) {
-                    assertThat(IntStream.range(0, K).mapToLong(searcher::idLow))
-                            .as("only the copies of the zero vector cause a scan")
-                            .anyMatch(id -> id % 5 == 1);
-                    assertThat(++scans).isLessThan(QUERIES);
-                    continue;
-                }
+                assertThat(searcher.strategy()).isEqualTo(SearchStrategy.GRAPH);
                 for (int rank = 0; rank < K; rank++) {
                     float score = searcher.score(rank);
                     hits += (column.metric().largerIsNearer() ? score >= limit : score <= limit) ? 1 : 0;
@@ -89,9 +82,11 @@ class GraphColumnsTest {
     }
 
     private float[] vector(Column column) {
+        // Centred data is nearest to the zero placeholders, which would fill the results and be scanned for.
+        int offset = column.metric().largerIsNearer() ? 128 : 32;
         float[] vector = new float[column.dimension()];
         for (int i = 0; i < vector.length; i++) {
-            vector[i] = random.nextInt(256) - (column.datatype() == Datatype.UINT8 ? 0 : 128);
+            vector[i] = random.nextInt(256) - (column.datatype() == Datatype.UINT8 ? 0 : offset);
         }
         return vector;
     }
