@@ -145,6 +145,7 @@ class CountDuringSnapshotInstallTest {
                         case "begin" -> view;
                         case "size", "sequence" -> points;
                         case "rowCount" -> (int) points;
+                        case "rowsRead" -> 0L;
                         default -> null;
                     });
         }

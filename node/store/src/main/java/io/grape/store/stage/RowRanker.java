@@ -95,8 +95,10 @@ final class RowRanker {
                     case Query.Sample _ -> sample(limit);
                     default -> throw ModelException.badRequest("a group cannot fuse results; merge them in the client");
                 };
-        // A row of which only the id was needed, as in a sample, also counts as read.
-        view.addRowsRead(Math.max(0, scanned - (view.rowsRead() - rowsBefore)));
+        if (!(request.query() instanceof Query.IdOrder)) {
+            // A row that is scored by its id alone, as in a sample, also counts as read. Listing ids scores nothing.
+            view.addRowsRead(Math.max(0, scanned - (view.rowsRead() - rowsBefore)));
+        }
         Float threshold = request.scoreThreshold();
         return threshold == null
                 ? best
