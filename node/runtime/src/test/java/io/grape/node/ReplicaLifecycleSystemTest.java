@@ -172,6 +172,9 @@ class ReplicaLifecycleSystemTest {
     }
 
     private static void assertOnlyCopyIsNotDiscarded(TestNodes nodes, int nodeId) throws IOException {
+        // With a complete log, the node rightly replays it instead of refusing to start.
+        GroupLog log = nodes.node(nodeId).replicas().journalOf(GROUP).group(GROUP);
+        Wait.until("the compaction of the log", () -> log.firstIndex() > 1);
         nodes.stop(nodeId);
         List<Path> manifests;
         try (Stream<Path> files = Files.list(nodes.directoryOf(nodeId).resolve("checkpoints/1"))) {
