@@ -34,6 +34,7 @@ class TiedSearchTest {
 
     private final Random random = new Random(Long.getLong("grape.test.seed", 1));
     private final List<String> mismatches = new ArrayList<>();
+    private int comparedQueries;
 
     @TempDir
     Path directory;
@@ -154,6 +155,7 @@ class TiedSearchTest {
             GraphSearchTest.drain(indexer);
             checkFilters("repaired", searcher, queries, ids.length);
         }
+        assertThat(comparedQueries).isPositive();
         assertThat(mismatches).isEmpty();
     }
 
@@ -183,6 +185,7 @@ class TiedSearchTest {
         while (end < count && searcher.score(end) == searcher.score(end - 1)) {
             end++;
         }
+        comparedQueries++;
         long[] expected = IntStream.range(0, end).mapToLong(searcher::idLow).toArray();
         for (int rank = 0; rank < end; rank++) {
             if (rank % PAGE == 0) {

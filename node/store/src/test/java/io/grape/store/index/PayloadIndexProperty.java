@@ -59,9 +59,10 @@ class PayloadIndexProperty {
 
     @Tag("slow")
     @ParameterizedTest
-    @CsvSource({"1, 100, 40", "2, 60, 150", "3, 12, 4000"})
-    void indexedReadsEqualDirectEvaluationInLongRuns(long seed, int rounds, int points) throws IOException {
-        maxAutomatic = seed == 1 ? 0 : 64;
+    @CsvSource({"1, 100, 40, 0", "2, 60, 150, 0", "3, 12, 4000, 0", "2, 60, 150, 64", "3, 12, 4000, 64"})
+    void indexedReadsEqualDirectEvaluationInLongRuns(long seed, int rounds, int points, int automatic)
+            throws IOException {
+        maxAutomatic = automatic;
         run(seed + Long.getLong("grape.test.seed", 0), rounds, points);
     }
 
