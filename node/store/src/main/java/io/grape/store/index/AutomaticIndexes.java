@@ -2,6 +2,7 @@ package io.grape.store.index;
 
 import io.grape.model.schema.CollectionSchema;
 import io.grape.platform.file.DurableFile;
+import io.grape.store.trace.PlanText;
 import io.grape.vectors.PointStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -262,7 +263,7 @@ final class AutomaticIndexes {
                     "Automatic indexes changed: directory={} fields={}",
                     store.directory(),
                     sorted.stream()
-                            .map(field -> (field.path() + "=" + field.type()).replaceAll("\\p{Cntrl}", "?"))
+                            .map(field -> PlanText.name(field.path().toString()) + "=" + field.type())
                             .toList());
         } catch (IOException ex) {
             LOG.warn(

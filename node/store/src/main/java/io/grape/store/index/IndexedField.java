@@ -39,10 +39,6 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
             // Makes an upgrade rebuild the indexes whose tokens have changed.
             definition += " " + tokenVersion;
         }
-        if (!Set.of(IndexType.KEYWORD, IndexType.TEXT, IndexType.GEO).contains(index.type())) {
-            // Release 0.2.0 had other keys for these types. Its documents must be replaced.
-            definition += " keys 2";
-        }
         ByteBuffer bytes = ByteBuffer.allocate(definition.length() * Character.BYTES);
         bytes.asCharBuffer().put(definition);
         return new IndexedField(

@@ -218,15 +218,19 @@ public final class TextAnalyzer {
         Tokenizer source = new WordTokenizer(options.tokenizer() == TextAnalysis.Tokenizer.WHITESPACE);
         TokenStream stream = new RewriteFilter(source, folder::fold);
         stream = isMultilingual() ? new ScriptFilter(stream) : stream;
-        Set<String> stopwords = Stream.concat(
+        Set<String> stopwords = dropsStopwords ? foldedStopwords(folder) : Set.of();
+        if (!stopwords.isEmpty()) {
+            stream = new RewriteFilter(stream, word -> stopwords.contains(folder.mergeDotlessI(word)) ? "" : word);
+        }
+        return new Chain(source, new RewriteFilter(stem(stream), folder::mergeDotlessI));
+    }
+
+    private Set<String> foldedStopwords(WordFolder folder) {
+        return Stream.concat(
                         options.stopwordLanguages().stream().distinct().flatMap(name -> Stopwords.of(name).stream()),
                         options.stopwords().stream())
                 .map(word -> folder.mergeDotlessI(folder.fold(word)))
                 .collect(Collectors.toSet());
-        if (dropsStopwords && !stopwords.isEmpty()) {
-            stream = new RewriteFilter(stream, word -> stopwords.contains(folder.mergeDotlessI(word)) ? "" : word);
-        }
-        return new Chain(source, new RewriteFilter(stem(stream), folder::mergeDotlessI));
     }
 
     private Chain originalChain(boolean dropsStopwords) {

@@ -46,8 +46,9 @@ public final class PlanText {
                 "Update" + describe(filters) + ": candidates=" + candidates + " indexes=" + indexes, MAX_STAGE_CHARS);
     }
 
-    static String name(String collection) {
-        return printable(collection, MAX_NAME_CHARS);
+    /** Shortens a name that a client chose, and makes it safe for a log line. */
+    public static String name(String name) {
+        return printable(name, MAX_NAME_CHARS);
     }
 
     private static String describe(Stage stage) {
