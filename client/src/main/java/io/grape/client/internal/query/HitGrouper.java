@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Groups the hits of one query by a payload field. Used once, by one thread.
  *
- * <p>It runs the query, finds more keys if there are too few, and fills the keys that may have more hits. Each of the
+ * <p>It runs the query unless it has a filter, finds more keys if there are too few, and fills the keys that may have more hits. Each of the
  * last two steps is one stage with a {@link Grouping}. With prefetches, or nodes of release 0.2, they instead repeat the
  * query with a filter on the keys.
  */
@@ -64,6 +64,11 @@ final class HitGrouper {
             sort();
             return groups();
         }
+        if (evaluator.canGroupInStage(query) && !query.filter().isAll()) {
+            // Each stage reads a payload at most once. A first search could read them all a third time for the filter.
+            completeInStages();
+            return groups();
+        }
         QueryRequest first = round(0);
         List<StageHit> hits = run(first);
         add(hits);
@@ -83,6 +88,7 @@ final class HitGrouper {
         unfilledKeys().forEach(complete::remove);
         if (lacksKeys()) {
             StageRunner.Merged found = evaluator.evaluateGrouped(query, path, grouping);
+            metric = found.metric();
             add(found.hits());
             boolean hasAllHits = lacksKeys() && found.plans().values().stream().allMatch(StagePlan::exact);
             if (hasAllHits || grouping.size() == 1) {

@@ -221,6 +221,19 @@ class CoordinatorTest {
     }
 
     @Test
+    void filteredGroupsTakeOnlyTwoStages() {
+        reply(points(hit(1, 9, "a")), points(hit(3, 6, "b")));
+        reply(points(hit(1, 9, "a"), hit(4, 1, "b")), points(hit(2, 7, "a"), hit(3, 6, "b")));
+        QueryRequest filtered = nearest(1).limit(2).where(Filter.field("n").lt(5));
+        assertThat(coordinator.groups(filtered.groupBy("k").groupSize(2)))
+                .flatExtracting(HitGroup::hits)
+                .extracting(Hit::id)
+                .isEqualTo(PointId.list(1, 2, 3, 4));
+        assertThat(sent(0).grouping()).isEqualTo(new Grouping(2, 2, List.of()));
+        assertThat(sent(1).grouping()).isEqualTo(new Grouping(2, 2, List.of("a", "b")));
+    }
+
+    @Test
     void formulaChoosesTheKeysAfterRankingAllRoundsTogether() {
         StageHit a = hit(1, 0.9f, "a");
         StageHit b = hit(2, 5, "b");

@@ -110,7 +110,7 @@ final class GroupRanker {
                 reportScan(foundKeys);
                 hasSkippedFoundKeys = !indexes.isEmpty();
                 scan(matching(hasSkippedFoundKeys ? Grouping.hasOtherKey(path, foundKeys) : Filter.all())
-                        .candidates());
+                        .scanCandidates());
             }
         } else {
             RoaringBitmap candidates = reportScan(grouping.keys());
@@ -151,8 +151,8 @@ final class GroupRanker {
             boolean isFirst = offeredRows.isEmpty();
             Filter keys = indexes.isEmpty() || isFirst ? Filter.all() : Grouping.hasOtherKey(path, foundKeys);
             RowSelection rows = matching(keys);
-            if (indexes.isEmpty() && !rows.isAll() && !rows.isExact() && limit > MIN_SEARCH_HITS) {
-                // A wide search may evaluate the filter on every payload, which the scan would then read again.
+            if (indexes.isEmpty() && !rows.isAll() && !rows.isExact()) {
+                // A search may evaluate the filter on every payload, which the scan would then read again.
                 return false;
             }
             List<RowRanker.Entry> entries = rank(stage, rows, limit);

@@ -38,14 +38,6 @@ final class RowRanker {
 
     private static final String EXACT_SCAN = "exact_scan";
 
-    /** Share of the candidates from which a filter counts as broad. Below one half, to allow for sampling error. */
-    private static final double BROAD_SELECTIVITY = 0.4;
-
-    /** Number of best rows, per hit and at least, among which a broad filter is expected to match enough. */
-    private static final int UNFILTERED_ROWS_PER_HIT = 4;
-
-    private static final int MIN_UNFILTERED_ROWS = 4096;
-
     private final StageContext context;
     private final StoreView view;
     private final Stage.Points stage;
@@ -133,13 +125,13 @@ final class RowRanker {
                     .toList();
         }
         RowScorer scorer = vectors.scorer(target);
-        return scanVectors(row -> Similarity.toScore(metric, scorer.similarity(row)), limit);
+        return scan(row -> Similarity.toScore(metric, scorer.similarity(row)), limit);
     }
 
     private List<Entry> byExamples(VectorQuery vectors, int limit) {
         ExampleQuery examples = vectors.denseExamples();
         return examples == null
-                ? scanVectors(vectors.exampleScorer(), limit)
+                ? scan(vectors.exampleScorer(), limit)
                 : entries(view.searchByExamples(vectors.column(), examples, limit, searchParameters(vectors, limit)));
     }
 
@@ -220,38 +212,11 @@ final class RowRanker {
         return page;
     }
 
-    /**
-     * Gives the same result as {@link #scan}. A grouped query may need two more passes over the payloads that match, so it
-     * tests a broad filter without an index only on the best rows.
-     */
-    private List<Entry> scanVectors(IntToDoubleFunction scorer, int limit) {
-        if (stage.groupBy() != null && !selection.isAll() && !selection.isExact()) {
-            RoaringBitmap candidates = selection.candidates();
-            if (selection.estimate() >= BROAD_SELECTIVITY * Math.min(view.size(), candidates.getLongCardinality())) {
-                int width = Math.max(MIN_UNFILTERED_ROWS, UNFILTERED_ROWS_PER_HIT * limit);
-                List<Entry> best =
-                        scanRows(candidates, row -> view.isLive(row) ? scorer.applyAsDouble(row) : Double.NaN, width);
-                List<Entry> matches = best.stream()
-                        .filter(entry -> selection.test(entry.row()))
-                        .limit(limit)
-                        .toList();
-                if (matches.size() == limit || best.size() < width) {
-                    return matches;
-                }
-            }
-        }
-        return scan(scorer, limit);
-    }
-
     /** Scores every selected row, and skips those that score NaN. */
     private List<Entry> scan(IntToDoubleFunction scorer, int limit) {
-        return scanRows(selection.rows(), scorer, limit);
-    }
-
-    private List<Entry> scanRows(RoaringBitmap candidates, IntToDoubleFunction scorer, int limit) {
         Comparator<Entry> order = Ranking.byScore(Ranking.isAscending(metric), Entry::score, Entry::id);
         PriorityQueue<Entry> worstFirst = new PriorityQueue<>(order.reversed());
-        for (IntIterator rows = candidates.getIntIterator(); rows.hasNext(); ) {
+        for (IntIterator rows = selection.rows().getIntIterator(); rows.hasNext(); ) {
             countRow();
             int row = rows.next();
             Entry entry = entry(row, scorer.applyAsDouble(row));

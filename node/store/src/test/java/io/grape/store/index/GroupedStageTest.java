@@ -67,11 +67,22 @@ class GroupedStageTest {
     }
 
     @Test
-    void firstSearchTestsABroadFilterOnlyOnTheBestRows() {
+    void findingKeysTestsABroadFilterOnlyOnCompetitiveRows() {
         run(QUERY, null);
-        long unfiltered = rowsRead;
-        assertThat(run(QUERY.where(Filter.field("n").lt(2_990)), null)).isEqualTo(PointId.list(2_989, 2_988));
-        assertThat(rowsRead - unfiltered).isLessThan(POINTS / 10);
+        long scoring = rowsRead;
+        QueryRequest lowestFirst =
+                QueryRequest.nearest(-1).limit(2).where(Filter.field("n").gte(10));
+        assertThat(run(lowestFirst, new Grouping(2, 1, List.of()))).isEqualTo(PointId.list(10, 100));
+        assertThat(rowsRead - scoring).isLessThan(POINTS / 10);
+    }
+
+    @Test
+    void findingKeysReadsEachPayloadOnceForTheFilterAndTheKey() {
+        run(QUERY, null);
+        long scoring = rowsRead;
+        assertThat(run(QUERY.where(Filter.field("n").lt(2_500)), new Grouping(25, 1, List.of())))
+                .hasSize(25);
+        assertThat(rowsRead - scoring).isLessThan(POINTS + POINTS / 10);
     }
 
     @Test
