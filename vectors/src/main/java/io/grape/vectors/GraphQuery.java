@@ -12,6 +12,7 @@ import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.unindexed.UnindexedScanner;
 import java.util.Arrays;
 import org.agrona.collections.Int2IntCounterMap;
+import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.ContainerPointer;
 import org.roaringbitmap.IntIteratorFlyweight;
@@ -65,6 +66,8 @@ final class GraphQuery implements AutoCloseable {
     private final UnindexedScanner unindexedScan;
     private final SearchPlanner planner;
     private final RowVectors rows;
+    private final CopyIndex copies;
+    private final IntHashSet collectedHashes = new IntHashSet();
     private final float tolerance;
     private final int[] batch = new int[BATCH_ROWS];
     private final IntIteratorFlyweight matchIterator = new IntIteratorFlyweight();
@@ -88,6 +91,7 @@ final class GraphQuery implements AutoCloseable {
         this.unindexedScan = new UnindexedScanner(graph.unindexedCodes(), searcher);
         this.planner = new SearchPlanner(graph.graph().config().dimension(), searcher.prefersCodes());
         this.rows = rows;
+        this.copies = graph.copies();
         this.tolerance = rows.metric() == Metric.COSINE ? COSINE_TOLERANCE : 0;
     }
 
@@ -268,7 +272,11 @@ final class GraphQuery implements AutoCloseable {
     @HotPath
     private SearchStrategy collectResults(int k, SearchStrategy traversal, RowCollector out) {
         int candidates = rescoreCandidates(k, out);
-        if ((hasManyCompetitiveCopies(candidates, out) || endsAmongResults(k, out)) && !collectAllTies(out)) {
+        if (!endsAmongResults(k, out)) {
+            if (hasManyCompetitiveCopies(candidates, out)) {
+                collectAllCopies(candidates, out);
+            }
+        } else if (!collectAllTies(out)) {
             if (planner.scan(indexedRows, k) == SearchStrategy.QUANTIZED_SCAN && scanCodesForTies(k, out)) {
                 return SearchStrategy.QUANTIZED_SCAN;
             }
@@ -352,6 +360,30 @@ final class GraphQuery implements AutoCloseable {
             }
         }
         return false;
+    }
+
+    /** Collects the competitive candidates again with all their copies, which tie with them and are ordered by id. */
+    @HotPath
+    private void collectAllCopies(int candidates, RowCollector out) {
+        int coveredRows = copies.extendTo(indexedRows, meter);
+        UnreachableNodes unreachable = searcher.unreachable();
+        collectedHashes.clear();
+        out.restart();
+        for (int i = 0; i < candidates; i++) {
+            int hash = copies.hashOf(searcher.row(i));
+            if (out.distanceTo(searcher.row(i)) <= threshold(out) && collectedHashes.add(hash)) {
+                for (int row = copies.newest(hash); row != CopyIndex.END; row = copies.previous(row)) {
+                    if (row < coveredRows && !unreachable.contains(row)) {
+                        collectIfEligible(row, out);
+                    }
+                }
+            }
+        }
+        for (int row = coveredRows; row < indexedRows; row++) {
+            if (!unreachable.contains(row)) {
+                collectIfEligible(row, out);
+            }
+        }
     }
 
     /** Returns whether more rows tie with the results than fit in the candidate list. */

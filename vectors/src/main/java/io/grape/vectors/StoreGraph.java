@@ -9,5 +9,6 @@ import io.grape.vectors.unindexed.UnindexedCodes;
  * @param graph graph over the indexed rows
  * @param unindexedCodes quantized codes of the unindexed rows
  * @param rows the vectors of the column
+ * @param copies finds the rows with equal vectors
  */
-record StoreGraph(VectorGraph graph, UnindexedCodes unindexedCodes, StoreRows rows) {}
+record StoreGraph(VectorGraph graph, UnindexedCodes unindexedCodes, StoreRows rows, CopyIndex copies) {}

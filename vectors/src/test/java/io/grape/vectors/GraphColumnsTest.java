@@ -8,7 +8,6 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.SearchStrategy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -71,7 +70,7 @@ class GraphColumnsTest {
                 searcher.search(query, 0, K);
                 float limit = searcher.score(K - 1);
                 assertThat(searcher.search(query, 0, K, 48)).isEqualTo(K);
-                assertThat(searcher.strategy()).isEqualTo(SearchStrategy.GRAPH);
+                assertThat(searcher.isExact()).isFalse();
                 for (int rank = 0; rank < K; rank++) {
                     float score = searcher.score(rank);
                     hits += (column.metric().largerIsNearer() ? score >= limit : score <= limit) ? 1 : 0;
@@ -82,11 +81,9 @@ class GraphColumnsTest {
     }
 
     private float[] vector(Column column) {
-        // Centred data is nearest to the zero placeholders, which would fill the results and be scanned for.
-        int offset = column.metric().largerIsNearer() ? 128 : 32;
         float[] vector = new float[column.dimension()];
         for (int i = 0; i < vector.length; i++) {
-            vector[i] = random.nextInt(256) - (column.datatype() == Datatype.UINT8 ? 0 : offset);
+            vector[i] = random.nextInt(256) - (column.datatype() == Datatype.UINT8 ? 0 : 128);
         }
         return vector;
     }

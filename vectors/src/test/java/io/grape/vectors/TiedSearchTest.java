@@ -75,7 +75,7 @@ class TiedSearchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void onlyManyCopiesAreScannedForAndThePlanSaysSo(boolean removesRows) {
+    void copiesAreFoundWithoutAScan(boolean removesRows) {
         int dimension = 128;
         float[] few = TestVectors.random(random, dimension);
         float[] many = TestVectors.random(random, dimension);
@@ -93,15 +93,30 @@ class TiedSearchTest {
             }
             GraphSearchTest.drain(indexer);
 
+            // A search that interrupts the one building the index of copies must not wait for it, or miss any.
+            try (Searcher other = store.newSearcher()) {
+                int[] charges = {0};
+                searcher.search(
+                        buffer(many), 0, 3, new SearchParameters().ef(32).meter(_ -> {
+                                    if (++charges[0] % 2_000 == 0) {
+                                        assertThat(other.search(buffer(many), 0, 5, 32))
+                                                .isEqualTo(5);
+                                        assertThat(IntStream.range(0, 5).mapToLong(other::idLow))
+                                                .containsExactly(1L, 101L, 201L, 301L, 401L);
+                                    }
+                                }));
+                assertThat(charges[0]).isGreaterThan(ROWS);
+            }
+
             searcher.search(buffer(few), 0, 3, 16);
             assertThat(IntStream.range(0, 3).mapToLong(searcher::idLow)).containsExactly(0L, 500L, 1000L);
             assertThat(searcher.strategy()).isEqualTo(SearchStrategy.GRAPH);
             assertThat(searcher.scannedRows()).isLessThan(ROWS / 4);
 
-            searcher.search(buffer(many), 0, 3, 16);
+            searcher.search(buffer(many), 0, 3, 32);
             assertThat(IntStream.range(0, 3).mapToLong(searcher::idLow)).containsExactly(1L, 101L, 201L);
-            assertThat(searcher.strategy()).isEqualTo(SearchStrategy.QUANTIZED_SCAN);
-            assertThat(searcher.scannedRows()).isLessThan(ROWS / 4);
+            assertThat(searcher.strategy()).isEqualTo(SearchStrategy.GRAPH);
+            assertThat(searcher.scannedRows()).isLessThan(ROWS / 20);
         }
     }
 

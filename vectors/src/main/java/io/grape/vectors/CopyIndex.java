@@ -1,0 +1,128 @@
+package io.grape.vectors;
+
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
+import io.grape.vectors.graph.RowVectors;
+import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.segment.NativeArray;
+import io.grape.vectors.segment.RowTable;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Lists the rows of a dense column by the hash of their vector, to find all copies of one. The graph cannot do that,
+ * because pruning and the removal of nodes cut the edges between copies.
+ *
+ * <p>The searches that need the index build it, so a column without copies pays nothing. It takes 8 bytes of native
+ * memory per row. Each bucket is linked from its newest row to its oldest, and includes deleted rows.
+ *
+ * <p>Thread-safe, and never waits: one search at a time adds rows. Users must hold a pin.
+ */
+final class CopyIndex {
+    static final int END = -1;
+
+    private static final int BUCKETS = 1 << 14;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+    private static final VarHandle INTS = ValueLayout.JAVA_INT.varHandle();
+
+    private final RowVectors rows;
+
+    /** Per bucket, its newest row plus one, or 0. */
+    private final NativeArray heads;
+
+    private final NativeArray previousRows;
+    private final NativeArray hashes;
+    private final AtomicBoolean isBeingExtended = new AtomicBoolean();
+    private volatile int coveredRows;
+
+    CopyIndex(RowTable table, RowVectors rows) {
+        this.rows = rows;
+        this.heads = table.newArray(Integer.BYTES);
+        this.previousRows = table.newArray(Integer.BYTES);
+        this.hashes = table.newArray(Integer.BYTES);
+    }
+
+    /**
+     * Adds the rows below {@code rowCount}, unless another search is adding rows. Call it before any lookup.
+     *
+     * @return the number of leading rows, at most {@code rowCount}, that lookups are certain to cover
+     */
+    @HotPath
+    int extendTo(int rowCount, WorkMeter meter) {
+        heads.ensureCapacity(BUCKETS);
+        if (coveredRows < rowCount && isBeingExtended.compareAndSet(false, true)) {
+            try {
+                previousRows.ensureCapacity(rowCount);
+                hashes.ensureCapacity(rowCount);
+                for (int row = coveredRows; row < rowCount; row++) {
+                    add(row);
+                    coveredRows = row + 1;
+                    meter.charge(rows.strideBytes());
+                }
+            } finally {
+                isBeingExtended.set(false);
+            }
+        }
+        return Math.min(rowCount, coveredRows);
+    }
+
+    @HotPath
+    private void add(int row) {
+        if (rows.hasVector(row)) {
+            rows.readAhead(row);
+            int hash = hashOf(row);
+            set(hashes, row, hash);
+            set(previousRows, row, get(heads, bucketOf(hash)) - 1);
+            set(heads, bucketOf(hash), row + 1);
+        }
+    }
+
+    /** Returns the hash of a row's vector. The row need not be in the index. */
+    @HotPath
+    int hashOf(int row) {
+        long start = rows.address(row);
+        long hash = 0;
+        for (int offset = 0; offset < rows.strideBytes(); offset += Long.BYTES) {
+            hash = (hash + AddressSpace.ALL.get(ValueLayout.JAVA_LONG_UNALIGNED, start + offset)) * GOLDEN_RATIO;
+            hash ^= hash >>> Integer.SIZE;
+        }
+        return (int) ((hash * GOLDEN_RATIO) >>> Integer.SIZE);
+    }
+
+    /** Returns the newest row with a hash, or {@link #END}. Different vectors can share a hash. */
+    @HotPath
+    int newest(int hash) {
+        return firstWithHash(get(heads, bucketOf(hash)) - 1, hash);
+    }
+
+    /** Returns the next older row with the same hash as one that a lookup returned, or {@link #END}. */
+    @HotPath
+    int previous(int row) {
+        return firstWithHash(get(previousRows, row), get(hashes, row));
+    }
+
+    @HotPath
+    private int firstWithHash(int from, int hash) {
+        int row = from;
+        while (row != END && get(hashes, row) != hash) {
+            row = get(previousRows, row);
+        }
+        return row;
+    }
+
+    @HotPath
+    private static int bucketOf(int hash) {
+        return hash & (BUCKETS - 1);
+    }
+
+    @HotPath
+    private static int get(NativeArray array, int entry) {
+        return (int) INTS.getAcquire(AddressSpace.ALL, array.address(entry));
+    }
+
+    @HotPath
+    private static void set(NativeArray array, int entry, int value) {
+        INTS.setRelease(AddressSpace.ALL, array.address(entry), value);
+    }
+}
