@@ -34,6 +34,9 @@ final class GraphQuery implements AutoCloseable {
     /** Rounding error of a distance derived from a float32 cosine. */
     private static final float COSINE_TOLERANCE = 1e-6f;
 
+    /** The distance that corresponds to a cosine of 0. */
+    private static final float ORTHOGONAL_DISTANCE = 2;
+
     /** Relative difference that rounding can cause between the graph's exact distance and the collector's. */
     private static final float RELATIVE_TOLERANCE = 1e-5f;
 
@@ -206,7 +209,7 @@ final class GraphQuery implements AutoCloseable {
         do {
             effectiveEf = (int) Math.min(SearchPlanner.MAX_EF, Math.ceil(ef * expansion));
             searcher.search(effectiveEf, (int) Math.min(effectiveEf, Math.ceil(k * expansion)), meter);
-            if (searcher.lacksPositiveProducts()) {
+            if (pointsAwayFromTheRows()) {
                 return false;
             }
             if (hasEligible(k, DENSITY_TOLERANCE * Math.max(k, MIN_RESCORED_ROWS) * expansion, out)) {
@@ -215,6 +218,16 @@ final class GraphQuery implements AutoCloseable {
             expansion *= WIDENING_FACTOR;
         } while (planner.isGraphCheaper(ef * expansion, scanRows, indexedRows, filter == null || filter.isExact()));
         return false;
+    }
+
+    /** Returns whether the best scores are negative. Such rows are outliers in unrelated directions, which few edges reach. */
+    @HotPath
+    private boolean pointsAwayFromTheRows() {
+        if (rows.metric() != Metric.COSINE) {
+            return searcher.lacksPositiveProducts();
+        }
+        // Tests the first quarter only, because the list of a small graph holds most rows, near or not.
+        return searcher.count() > 0 && searcher.estimate(searcher.count() / 4) > ORTHOGONAL_DISTANCE;
     }
 
     /** Runs ACORN. Returns false if the matches near the query are too sparse or too clustered to rely on it. */
@@ -228,7 +241,7 @@ final class GraphQuery implements AutoCloseable {
         float density = searcher.searchMatches(ef, k, toBits(matches), meter);
         return density * nodesPerMatch < DENSITY_TOLERANCE
                 && searcher.count() == ef
-                && !searcher.lacksPositiveProducts()
+                && !pointsAwayFromTheRows()
                 && !searcher.isUncertain()
                 && hasEligible(k, ef, out);
     }

@@ -71,9 +71,10 @@ class InnerProductGraphTest {
                 .isGreaterThan(0.93);
     }
 
-    @Test
-    void scansOnlyIfTheBestProductsAreNegative() {
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));
+    @ParameterizedTest
+    @ValueSource(strings = {"DOT", "COSINE"})
+    void scansOnlyIfTheBestProductsAreNegative(Metric metric) {
+        try (PointStore store = PointStore.open(config(directory, DIMENSION, metric));
                 GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION));
                 Searcher searcher = store.newSearcher()) {
             fill(store, 0, POINTS, id -> positiveVector());
@@ -85,6 +86,7 @@ class InnerProductGraphTest {
                 assertThat(searcher.strategy()).isIn(SearchStrategy.GRAPH, SearchStrategy.POST_FILTER);
 
                 searcher.search(buffer(scaled(query, -1)), 0, K, parameters);
+                assertThat(searcher.strategy()).isIn(SearchStrategy.EXACT_SCAN, SearchStrategy.QUANTIZED_SCAN);
                 float last = searcher.score(K - 1);
                 searcher.search(buffer(query), 0, K, parameters.exact(true));
                 assertThat(last).isNegative().isEqualTo(searcher.score(K - 1));
