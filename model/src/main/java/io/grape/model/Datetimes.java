@@ -28,48 +28,53 @@ public final class Datetimes {
             List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
 
     /** Omits abbreviations with several common meanings, such as CST, IST and BST. */
-    private static final Map<String, Integer> ZONE_HOURS = Map.ofEntries(
-            Map.entry("Z", 0),
-            Map.entry("UTC", 0),
-            Map.entry("GMT", 0),
-            Map.entry("WET", 0),
-            Map.entry("WEST", 1),
-            Map.entry("CET", 1),
-            Map.entry("CEST", 2),
-            Map.entry("EET", 2),
-            Map.entry("EEST", 3),
-            Map.entry("MSK", 3),
-            Map.entry("TRT", 3),
-            Map.entry("WAT", 1),
-            Map.entry("CAT", 2),
-            Map.entry("SAST", 2),
-            Map.entry("EAT", 3),
-            Map.entry("PKT", 5),
-            Map.entry("ICT", 7),
-            Map.entry("WIB", 7),
-            Map.entry("HKT", 8),
-            Map.entry("SGT", 8),
-            Map.entry("MYT", 8),
-            Map.entry("PHT", 8),
-            Map.entry("JST", 9),
-            Map.entry("KST", 9),
-            Map.entry("AWST", 8),
-            Map.entry("AEST", 10),
-            Map.entry("AEDT", 11),
-            Map.entry("NZST", 12),
-            Map.entry("NZDT", 13),
-            Map.entry("BRT", -3),
-            Map.entry("BRST", -2),
-            Map.entry("ART", -3),
-            Map.entry("HST", -10),
-            Map.entry("AKST", -9),
-            Map.entry("AKDT", -8),
-            Map.entry("EST", -5),
-            Map.entry("EDT", -4),
-            Map.entry("MST", -7),
-            Map.entry("MDT", -6),
-            Map.entry("PST", -8),
-            Map.entry("PDT", -7));
+    private static final Map<String, String> ZONE_OFFSETS = Map.ofEntries(
+            Map.entry("Z", "+00:00"),
+            Map.entry("UTC", "+00:00"),
+            Map.entry("GMT", "+00:00"),
+            Map.entry("WET", "+00:00"),
+            Map.entry("WEST", "+01:00"),
+            Map.entry("CET", "+01:00"),
+            Map.entry("CEST", "+02:00"),
+            Map.entry("EET", "+02:00"),
+            Map.entry("EEST", "+03:00"),
+            Map.entry("MSK", "+03:00"),
+            Map.entry("TRT", "+03:00"),
+            Map.entry("WAT", "+01:00"),
+            Map.entry("CAT", "+02:00"),
+            Map.entry("SAST", "+02:00"),
+            Map.entry("EAT", "+03:00"),
+            Map.entry("PKT", "+05:00"),
+            Map.entry("NPT", "+05:45"),
+            Map.entry("ICT", "+07:00"),
+            Map.entry("WIB", "+07:00"),
+            Map.entry("HKT", "+08:00"),
+            Map.entry("SGT", "+08:00"),
+            Map.entry("MYT", "+08:00"),
+            Map.entry("PHT", "+08:00"),
+            Map.entry("JST", "+09:00"),
+            Map.entry("KST", "+09:00"),
+            Map.entry("AWST", "+08:00"),
+            Map.entry("ACST", "+09:30"),
+            Map.entry("ACDT", "+10:30"),
+            Map.entry("AEST", "+10:00"),
+            Map.entry("AEDT", "+11:00"),
+            Map.entry("NZST", "+12:00"),
+            Map.entry("NZDT", "+13:00"),
+            Map.entry("BRT", "-03:00"),
+            Map.entry("BRST", "-02:00"),
+            Map.entry("ART", "-03:00"),
+            Map.entry("HST", "-10:00"),
+            Map.entry("AKST", "-09:00"),
+            Map.entry("AKDT", "-08:00"),
+            Map.entry("NST", "-03:30"),
+            Map.entry("NDT", "-02:30"),
+            Map.entry("EST", "-05:00"),
+            Map.entry("EDT", "-04:00"),
+            Map.entry("MST", "-07:00"),
+            Map.entry("MDT", "-06:00"),
+            Map.entry("PST", "-08:00"),
+            Map.entry("PDT", "-07:00"));
 
     private static final String WEEKDAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)";
     private static final String MONTH_DAY = WEEKDAY + " (?<month>[a-z]{3}) {1,2}(?<day>\\d\\d?) ";
@@ -167,8 +172,8 @@ public final class Datetimes {
         if (!Character.isLetter(text.charAt(0))) {
             return ZoneOffset.of(text);
         }
-        Integer hours = ZONE_HOURS.get(text.toUpperCase(Locale.ROOT));
-        return hours == null ? null : ZoneOffset.ofHours(hours);
+        String offset = ZONE_OFFSETS.get(text.toUpperCase(Locale.ROOT));
+        return offset == null ? null : ZoneOffset.of(offset);
     }
 
     private static int number(Matcher matcher, String text, String group) {
