@@ -41,6 +41,11 @@ final class AutomaticIndexes {
     /** Keeps a workload with more fields than the limit from rebuilding indexes continually. */
     static final long MIN_IDLE_NS = TimeUnit.HOURS.toNanos(1);
 
+    /** After this many scans, replacing an index costs little in comparison, so it need only be idle briefly. */
+    private static final int SCANS_PER_URGENT_INDEX = 10 * SCANS_PER_INDEX;
+
+    private static final long MIN_URGENT_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticIndexes.class);
 
     /** A filter that reads fewer payloads has little to gain from an index. */
@@ -198,7 +203,8 @@ final class AutomaticIndexes {
             var oldest = Collections.max(
                     next.entrySet(),
                     Comparator.comparingLong(entry -> nowNs - entry.getValue().get()));
-            if (nowNs - oldest.getValue().get() < MIN_IDLE_NS) {
+            boolean isUrgent = candidates.getOrDefault(field, 0L) > SCANS_PER_URGENT_INDEX * store.size();
+            if (nowNs - oldest.getValue().get() < (isUrgent ? MIN_URGENT_IDLE_NS : MIN_IDLE_NS)) {
                 return;
             }
             next.remove(oldest.getKey());

@@ -111,6 +111,19 @@ class AutomaticIndexesTest {
     }
 
     @Test
+    void heavilyScannedFieldSoonReplacesAnUnusedIndex() {
+        scanAndIndex("absent = 1 or n = 1");
+        fixture.nowNs += TimeUnit.MINUTES.toNanos(1);
+        count("n = 2");
+        scanAndIndex("first = true");
+        assertThat(fixture.index.automaticPaths()).containsExactly("absent", "n");
+        for (int i = 0; i < 40; i++) {
+            scanAndIndex("metadata.source = 'other" + i + "'");
+        }
+        assertThat(fixture.index.automaticPaths()).containsExactly("metadata.source", "n");
+    }
+
+    @Test
     void followerAtTheLimitReplacesTheIndexThatItsLeaderReplaced() {
         for (String path : List.of("a", "b")) {
             fixture.automatic.adopt(List.of(
