@@ -284,7 +284,7 @@
         <field name="leaderNodeId" id="6" type="int32" description="Last known leader, or -1"/>
         <field name="leaderTerm" id="7" type="int64" description="Leader's term"/>
         <field name="maxMessageLength" id="8" type="int32" description="Maximum request size in bytes"/>
-        <field name="maxBatchPoints" id="9" type="int32" description="Maximum points per upsert or delete"/>
+        <field name="maxBatchPoints" id="9" type="int32" description="Maximum points per message. From feature version 3, an upsert or delete that must be atomic may have more"/>
         <field name="commitIndex" id="14" type="int64" sinceVersion="2" description="Node's commit index; the client's initial knownIndex"/>
         <field name="groupId" id="15" type="int32" sinceVersion="3" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
         <field name="isShared" id="16" type="BooleanType" sinceVersion="5" description="Whether the session is shared; otherwise it has the rights of the key that opened it"/>

@@ -122,7 +122,7 @@ public final class BatchIngestor implements AutoCloseable {
         // The batch may already be full if an earlier attempt to submit it failed.
         if (batch.size() >= batchPoints
                 || !fitsInMessage(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
-            int maxBytes = Math.min(MessageLimits.MAX_ENTRY_BYTES, router.core().maxMessageLength());
+            int maxBytes = router.maxEntryBytes();
             if (PointBatch.encodedLength(1, collection.dimension(), payloadLength) > maxBytes) {
                 throw new GrapeException(
                         ErrorCode.PAYLOAD_TOO_LARGE,

@@ -23,7 +23,7 @@ public final class BulkClient {
     }
 
     /**
-     * Inserts or replaces points. The batch is divided by Raft group and by size, and each part is atomic.
+     * Inserts or replaces points. See {@link PointBatch} for what is atomic.
      *
      * @param batch the points to write; may be reused as soon as this method returns
      * @throws io.grape.codecs.GrapeException with {@code EMPTY_BATCH} or {@code DIMENSION_MISMATCH} if the batch is invalid, or

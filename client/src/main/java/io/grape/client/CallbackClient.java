@@ -61,7 +61,7 @@ public final class CallbackClient {
     }
 
     /**
-     * Inserts or replaces points. The batch is divided by Raft group and by size, and each part is atomic.
+     * Inserts or replaces points. See {@link PointBatch} for what is atomic.
      *
      * @param collection the target collection
      * @param batch the points to write; may be reused as soon as this method returns

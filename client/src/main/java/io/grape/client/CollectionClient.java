@@ -115,6 +115,17 @@ public final class CollectionClient {
     }
 
     /**
+     * Returns a view that rejects a write, before anything changes, unless {@link #update(List)} guarantees that it is
+     * atomic. The error is {@code MESSAGE_TOO_LARGE} if the write exceeds a log entry, and {@code BAD_REQUEST} if its
+     * points may be in different groups, also if the cluster gains a group while the write is in flight.
+     *
+     * @return a lightweight view of the same collection
+     */
+    public CollectionClient atomic() {
+        return new CollectionClient(client, router.atomic(), binding, options);
+    }
+
+    /**
      * Returns a view that reports the heap which queries and their results are about to take, so that a server can bound it.
      *
      * @param listener receives the estimated bytes of each part of a read; it may throw to end the read
@@ -432,8 +443,9 @@ public final class CollectionClient {
     /**
      * Applies write operations in order, each exactly once.
      *
-     * <p>The operations are divided into parts by Raft group and then by size, at 256 KiB. Several operations stay in
-     * one part per group if they fit in a log entry. Each part is atomic and has its own request timeout.
+     * <p>An update that fits a log entry of 8 MiB is atomic if it concerns one point or one shard key, or if the cluster
+     * has one data group. Any other update is divided into parts by Raft group and by size, unless this view is
+     * {@link #atomic}. Each part is atomic and has its own request timeout.
      *
      * @param operations any number of operations on any number of points
      * @return the totals of all operations

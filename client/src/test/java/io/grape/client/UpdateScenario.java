@@ -47,11 +47,20 @@ import org.junit.jupiter.api.Test;
 /** Tests how updates are divided, ordered and reported, against a scripted node with two groups. */
 class UpdateScenario extends ClientFixture {
     private static final ShardTable TABLE = GroupFrames.TWO_GROUP_TABLE;
+    private static final ShardTable ONE_GROUP = allInFirstGroup();
     private static final Update INCREMENT_ALL = Update.increment(where(Filter.all()), "n", 1);
 
     private record Received(int group, BitSet shards, List<Update> operations, int bytes) {}
 
     private final List<Received> applied = new CopyOnWriteArrayList<>();
+
+    private static ShardTable allInFirstGroup() {
+        ShardTable table = TABLE;
+        for (int shard = 0; shard < table.shardCount(); shard++) {
+            table = table.groupOf(shard) == 1 ? table : table.withOwner(shard, 1);
+        }
+        return table;
+    }
 
     private GrapeClient connect(Consumer<ClientConfig.Builder> settings) {
         cluster.table = TABLE;
@@ -294,6 +303,54 @@ class UpdateScenario extends ClientFixture {
         assertThat(countParts(List.of(large))).isEqualTo(3);
         assertThat(countParts(List.of(large, large, large))).isEqualTo(9);
         assertThat(countParts(List.of(heapHungry, heapHungry))).isEqualTo(2);
+    }
+
+    @Test
+    void encodedSizeAloneDecidesWhetherOneGroupGetsOnePart() {
+        cluster.table = ONE_GROUP;
+        cluster.script = this::accept;
+        startNodes(1);
+        // The node accepts 64 KiB. The estimates of the first two exceed that, but their encodings do not.
+        Update upsert = Update.upsert(points(LongStream.range(0, 1_100).toArray(), 1));
+        Update delete = Update.delete(ids(LongStream.range(0, 15_000).toArray()));
+        assertThat(UpdateBatches.maxSize(upsert)).isGreaterThan(cluster.maxMessageLength);
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
+            client.on(WORDS).update(upsert);
+            client.on(WORDS).update(delete);
+            assertThatThrownBy(() -> client.on(WORDS).atomic().update(upsert, delete))
+                    .hasMessageContainingAll("cannot be atomic", "log entry");
+        }
+        assertThat(applied).extracting(Received::operations).containsExactly(List.of(upsert), List.of(delete));
+    }
+
+    @Test
+    void atomicViewOfSeveralGroupsAcceptsOnlyOnePoint() {
+        try (GrapeClient client = connect(config -> {})) {
+            CollectionClient atomic = client.on(WORDS).atomic().withTimeout(Duration.ofSeconds(20));
+            assertThatThrownBy(() -> atomic.update(INCREMENT_ALL)).hasMessageContaining("cannot be atomic");
+            assertThatThrownBy(() -> atomic.delete(GroupFrames.idsOf(WORDS.id(), 1, 2)))
+                    .hasMessageContaining("cannot be atomic");
+            atomic.update(Update.upsert(Point.of(1)), Update.increment(ids(1), "n", 1));
+        }
+        assertThat(applied).hasSize(1);
+    }
+
+    @Test
+    void atomicUpdateIsRejectedWhenTheClusterGainsAGroupInFlight() {
+        cluster.table = ONE_GROUP;
+        cluster.script = (node, request) -> {
+            cluster.table = ONE_GROUP.withOwner(0, 2);
+            accept(node, request);
+        };
+        startNodes(1);
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
+            UpdateException failure = catchThrowableOfType(
+                    UpdateException.class, () -> client.on(WORDS).atomic().update(INCREMENT_ALL));
+
+            assertThat(failure).hasMessageContaining("cannot be atomic");
+            assertThat(failure.hadNoEffect()).isTrue();
+        }
+        assertThat(applied).isEmpty();
     }
 
     @Test

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The batch copies vectors and payloads when they are added, and the client copies the batch when it is submitted,
  * so both can be reused immediately. A reused batch allocates only when it needs to grow.
  *
- * <p>A batch above {@link MessageLimits#PART_BYTES} or {@link io.grape.client.GrapeClient#maxBatchPoints()} is written in
- * parts, in order within each Raft group. Atomicity and conditions apply to each part, and a failed part ends the write.
+ * <p>With one data group, a batch of up to 8 MiB and 65,534 points is atomic. Any other batch is divided by Raft group, and
+ * at {@link MessageLimits#PART_BYTES} or {@link io.grape.client.GrapeClient#maxBatchPoints()}. A group's parts are written
+ * in order. Atomicity and conditions apply to each part, and a failed part ends the write.
  *
  * <p>Not thread-safe.
  */

@@ -21,6 +21,9 @@ public final class UpdateBatches {
     private static final int ARRAY_START = 0x9F;
     private static final int ARRAY_END = 0xFF;
 
+    /** The longest array whose header is one byte. */
+    private static final int MAX_SHORT_ARRAY = 23;
+
     // Upper bounds on the encoding of the parts of an operation.
     private static final int HEADER_BYTES = 5;
     private static final int NUMBER_ID_BYTES = 12;
@@ -44,6 +47,36 @@ public final class UpdateBatches {
             bytes += maxSize(point);
         }
         return bytes + maxSize(Updates.subset(Updates.unconditional(update), List.of()));
+    }
+
+    /**
+     * Returns an upper bound on the bytes of a body that holds the operations, or some value above {@code limitBytes} if
+     * their encoding exceeds that. Encodes vectors only if {@link #maxSize(Update)} leaves this open, one point at a time.
+     */
+    public static long sizeWithin(List<Update> operations, long limitBytes) {
+        long estimate = operations.stream().mapToLong(UpdateBatches::maxSize).sum();
+        if (estimate <= limitBytes) {
+            return estimate;
+        }
+        long bytes = HEADER_BYTES;
+        for (int i = 0; i < operations.size() && bytes <= limitBytes; i++) {
+            bytes += measure(operations.get(i), limitBytes - bytes);
+        }
+        return bytes;
+    }
+
+    private static long measure(Update operation, long limitBytes) {
+        List<Point> points = Updates.points(operation);
+        if (points.size() <= 1) {
+            return encode(operation).length;
+        }
+        int frameBytes = encode(Update.upsert(List.of())).length;
+        long bytes = (points.size() > MAX_SHORT_ARRAY ? HEADER_BYTES : 0L)
+                + encode(Updates.subset(operation, List.of())).length;
+        for (int i = 0; i < points.size() && bytes <= limitBytes; i++) {
+            bytes += encode(Update.upsert(points.get(i))).length - frameBytes;
+        }
+        return bytes;
     }
 
     /** Returns an upper bound on the bytes that a point adds to an operation, without encoding its vectors. */

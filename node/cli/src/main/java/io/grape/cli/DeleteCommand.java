@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
         mixinStandardHelpOptions = true,
         description = {
             "Deletes points by id or by filter.",
-            "Ids that do not exist are ignored. The deletion is atomic within each Raft group."
+            "Ids that do not exist are ignored."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  grape delete -c words 17 18 19", "  grape delete -c films --where \"year < 1950\""})
@@ -28,7 +28,7 @@ final class DeleteCommand extends PointsCommand {
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
-    private final VersionOptions version = new VersionOptions();
+    private final WriteOptions write = new WriteOptions();
 
     @Parameters(
             arity = "0..*",
@@ -39,9 +39,9 @@ final class DeleteCommand extends PointsCommand {
 
     @Override
     public Integer call() {
-        Update delete = version.guard(Update.delete(filter.selector(ids)));
+        Update delete = write.guard(Update.delete(filter.selector(ids)));
         try (GrapeClient client = options.connect()) {
-            WriteResult result = client.on(name).update(delete);
+            WriteResult result = write.apply(client.on(name), List.of(delete));
             String summary = "Deleted " + result.changed() + (ids.isEmpty() ? "" : " of " + ids.size()) + " points";
             printer().print(() -> json(result), () -> Stream.of(summary));
         }

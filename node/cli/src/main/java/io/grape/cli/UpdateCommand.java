@@ -36,7 +36,7 @@ final class UpdateCommand extends PointsCommand {
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
-    private final VersionOptions version = new VersionOptions();
+    private final WriteOptions write = new WriteOptions();
 
     @Parameters(
             arity = "0..*",
@@ -58,7 +58,7 @@ final class UpdateCommand extends PointsCommand {
     public Integer call() {
         List<Update> operations = batch == null ? fromOptions() : fromBatch(batch);
         try (GrapeClient client = options.connect()) {
-            WriteResult result = client.on(name).update(operations);
+            WriteResult result = write.apply(client.on(name), operations);
             String summary = operations.size() == 1
                     ? "Updated " + result.changed() + " points"
                     : "Applied " + operations.size() + " operations, which made " + result.changed() + " changes";
@@ -78,7 +78,7 @@ final class UpdateCommand extends PointsCommand {
         Selector selector = filter.selector(ids);
         List<Update> operations = new ArrayList<>();
         changes.forEach(change -> operations.add(change.toUpdate(selector)));
-        operations.set(0, version.guard(operations.getFirst()));
+        operations.set(0, write.guard(operations.getFirst()));
         return operations;
     }
 

@@ -36,7 +36,7 @@ final class UpsertCommand extends PointsCommand {
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
-    private final VersionOptions version = new VersionOptions();
+    private final WriteOptions write = new WriteOptions();
 
     @Parameters(
             paramLabel = "JSON",
@@ -51,9 +51,9 @@ final class UpsertCommand extends PointsCommand {
         OptionRules.of(spec)
                 .noEffectIf(mode == Update.Mode.INSERT_ONLY, "with --mode insert_only", "--where", "--filter");
         List<Point> points = JsonArguments.many("points", json, UpsertCommand::decode);
-        Update upsert = version.guard(new Update.Upsert(points, mode, filter.parse()));
+        Update upsert = write.guard(new Update.Upsert(points, mode, filter.parse()));
         try (GrapeClient client = options.connect()) {
-            WriteResult result = client.on(name).update(upsert);
+            WriteResult result = write.apply(client.on(name), List.of(upsert));
             String summary = "Inserted " + result.inserted() + " and replaced " + result.replaced() + " of "
                     + points.size() + " points";
             printer().written(result, summary);

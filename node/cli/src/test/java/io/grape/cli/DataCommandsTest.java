@@ -104,6 +104,16 @@ class DataCommandsTest {
     }
 
     @Test
+    void atomicOptionRejectsAWriteThatExceedsALogEntry() throws IOException {
+        run("collection create whole --vector v=1:dot");
+        String point = "{\"id\": 1, \"payload\": {\"text\": \"" + "x".repeat(3 << 20) + "\"}}\n";
+        Path file = Files.writeString(directory.resolve("whole.jsonl"), point.repeat(3));
+
+        assertThat(run(ExitCode.REJECTED, "upsert -c whole --atomic " + file)).contains("cannot be atomic");
+        assertThat(run("delete -c whole --atomic 1")).contains("Deleted 0 of 1");
+    }
+
+    @Test
     void updatesApplyInOrderAndHonourConditions() {
         run("collection create notes --vector v=1:dot");
         run("upsert -c notes [{'id':1,'payload':{'old':1}},{'id':2}]");

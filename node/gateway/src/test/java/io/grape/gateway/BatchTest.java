@@ -35,8 +35,21 @@ class BatchTest {
         assertThat(batch(DELETE_ALL, failing).statusCode()).isEqualTo(status);
         assertThat(count()).isEqualTo(POINTS);
 
-        // On its own, this upsert would be divided into several log entries.
+        // With several groups, this upsert would be divided by size.
         assertThat(batch(DELETE_ALL, upsert(300), failing).statusCode()).isEqualTo(status);
+        assertThat(count()).isEqualTo(POINTS);
+    }
+
+    @Test
+    void atomicBatchThatExceedsALogEntryChangesNothing() {
+        String large = "{'set_payload':{'filter':{},'payload':{'text':'" + "x".repeat(3 << 20) + "'}}}";
+        String body = "{'operations':[" + String.join(",", DELETE_ALL, large, large, large) + "]}";
+        String small = "{'operations':[" + DELETE_ALL + "," + upsert(POINTS) + "]}";
+
+        assertThat(send("POST", "/points/batch?atomic=true", small).statusCode())
+                .isEqualTo(200);
+        assertThat(send("POST", "/points/batch?atomic=yes", small).body()).contains("must be true or false");
+        assertThat(send("POST", "/points/batch?atomic=true", body).body()).contains("Bad request", "cannot be atomic");
         assertThat(count()).isEqualTo(POINTS);
     }
 

@@ -197,7 +197,7 @@ class SingleNodeTest {
 
     @Test
     @Order(5)
-    void splitsOversizedBatch() {
+    void acceptsBatchAboveThePointLimit() {
         CollectionInfo dot = client.createCollection("big", 2, Metric.DOT);
         PointBatch batch = new PointBatch(2);
         for (int i = 0; i < NodeLimits.defaults().maxBatchPoints() + 1; i++) {

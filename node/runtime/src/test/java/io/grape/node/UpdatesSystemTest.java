@@ -14,6 +14,7 @@ import io.grape.client.collection.WriteResult;
 import io.grape.codecs.MessageLimits;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.query.Hit;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
@@ -68,7 +69,7 @@ class UpdatesSystemTest {
     }
 
     @Test
-    void largeUpsertIsSplitAndCounted() {
+    void largeUpsertIsCounted() {
         CollectionClient large = client.on(client.createCollection("large", 3_072, Metric.DOT));
         large.upsert(Point.of(7).payload(Map.of("text", "x".repeat(1 << 20))));
 
@@ -77,6 +78,51 @@ class UpdatesSystemTest {
                 .toList());
 
         assertThat(List.of(result.inserted(), result.replaced())).containsExactly(99L, 1L);
+    }
+
+    /** Points share a version only if one log entry wrote them. */
+    @Test
+    void writeThatFitsALogEntryIsOneEntry() {
+        CollectionInfo info = client.createCollection("whole", 128, Metric.DOT);
+        CollectionClient whole = client.on(info);
+        for (int count : new int[] {1_000, 3_000}) {
+            long[] ids = LongStream.range(0, count).toArray();
+            whole.upsert(LongStream.of(ids)
+                    .mapToObj(id -> Point.of(id, new float[128]))
+                    .toList());
+            assertThat(versions(whole, ids)).hasSize(1);
+
+            PointBatch batch = new PointBatch(128);
+            LongStream.of(ids).forEach(id -> batch.add(id, new float[128]));
+            assertThat(client.bulk().upsert(info, batch).replaced()).isEqualTo(count);
+            List<Long> written = versions(whole, ids);
+            assertThat(written).hasSize(1);
+
+            batch.add(count, new float[128]).ifVersion(1);
+            assertThatThrownBy(() -> client.bulk().upsert(info, batch)).hasMessageContaining("version");
+            assertThat(versions(whole, ids)).isEqualTo(written);
+        }
+        client.dropCollection("whole");
+    }
+
+    @Test
+    void retrieveSeesAllOrNoneOfAWriteAsLargeAsItsEntry() {
+        CollectionClient large = client.on(client.createCollection("snapshot", CollectionSchema.empty()));
+        long[] ids = LongStream.range(0, 8).toArray();
+        large.upsert(LongStream.of(ids)
+                .mapToObj(id -> Point.of(id).payload(Map.of("text", "x".repeat(1_040_000))))
+                .toList());
+        // The listener runs between any two stages of the read.
+        CollectionClient interleaved = large.withHeapListener(_ -> large.update(Update.increment(ids(ids), "n", 1)));
+
+        assertThat(versions(interleaved, ids)).hasSize(1);
+        client.dropCollection("snapshot");
+    }
+
+    private static List<Long> versions(CollectionClient collection, long[] ids) {
+        List<Hit> points = collection.retrieve(RetrieveRequest.of(ids));
+        assertThat(points).hasSize(ids.length);
+        return points.stream().map(Hit::version).distinct().toList();
     }
 
     @Test

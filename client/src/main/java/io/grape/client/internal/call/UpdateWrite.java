@@ -28,11 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one update. They are divided by their size as an {@code Update}, and only then does each part get its
- * message, so what is atomic does not depend on that choice.
+ * The operations of one update. They stay whole if they {@linkplain #sharesOneGroup share a group} and fit a log entry.
+ * Otherwise they are divided by their size as an {@code Update}. Only then does each part get its message, so what is atomic
+ * does not depend on that choice.
  *
  * @param scope the shards to which operations by filter apply
  */
@@ -67,6 +69,61 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
 
     @Override
     public List<Part> split(Splitter splitter) {
+        boolean mustBeAtomic = splitter.router().requiresAtomicWrites();
+        if (sharesOneGroup(splitter)) {
+            long bytes = UpdateBatches.sizeWithin(operations, splitter.entryBytes());
+            if (bytes <= splitter.entryBytes()) {
+                return whole(splitter, bytes);
+            }
+            if (mustBeAtomic) {
+                throw new GrapeException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "the update cannot be atomic, because it needs at least " + bytes
+                                + " bytes, but a log entry holds " + splitter.entryBytes()
+                                + "; nothing was written, so send fewer points or omit the atomic option");
+            }
+        } else if (mustBeAtomic) {
+            throw new GrapeException(
+                    ErrorCode.BAD_REQUEST,
+                    "the update cannot be atomic, because the cluster has several data groups, and it concerns neither"
+                            + " one point nor one shard key; nothing was written, so keep these points under one"
+                            + " shard key or omit the atomic option");
+        }
+        return inParts(splitter);
+    }
+
+    /** Returns whether the points are certain to be in one group, and not only by the chance of their hashes. */
+    private boolean sharesOneGroup(Splitter splitter) {
+        return splitter.hasOneGroup() || concernsOnePoint();
+    }
+
+    private boolean concernsOnePoint() {
+        Stream<PointId> ids = operations.stream().flatMap(operation -> Updates.ids(operation).stream());
+        return operations.stream().allMatch(operation -> Updates.filter(operation) == null)
+                && ids.distinct().limit(2).count() <= 1;
+    }
+
+    /** Returns one part, or none if no operation selects a point. A leader that cannot afford it rejects all of it. */
+    private List<Part> whole(Splitter splitter, long bytes) {
+        Draft draft = new Draft();
+        draft.bytes = bytes;
+        int group = 0;
+        for (Update operation : operations) {
+            for (Splitter.Slice slice : owners(operation, splitter)) {
+                draft.add(List.of(operation), slice.shards(), 0);
+                group = slice.groupId();
+            }
+        }
+        return draft.operations.isEmpty() ? List.of() : List.of(encode(group, draft, splitter));
+    }
+
+    private List<Splitter.Slice> owners(Update operation, Splitter splitter) {
+        return Updates.filter(operation) == null
+                ? splitter.byOwner(collection.id(), Updates.ids(operation))
+                : splitter.byShard(scope);
+    }
+
+    private List<Part> inParts(Splitter splitter) {
         Map<Integer, List<Draft>> drafts = new TreeMap<>();
         operations.forEach(operation -> divide(operation, splitter, drafts));
         List<Part> parts = new ArrayList<>();
@@ -93,9 +150,7 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
                     : i -> UpdateBatches.maxSize(points.get(i));
             slices = splitter.byPoint(collection.id(), ids, bytesAt, Integer.MAX_VALUE);
         } else {
-            slices = Updates.filter(operation) == null
-                    ? splitter.byOwner(collection.id(), ids)
-                    : splitter.byShard(scope);
+            slices = owners(operation, splitter);
         }
         // Every slice repeats a shared payload or condition, so only the rest was worth dividing.
         long sharedBytes = UpdateBatches.maxSize(isDivisible ? Updates.subset(operation, List.of()) : operation);
@@ -114,8 +169,7 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
     private @Nullable Part tryJoin(int group, List<Draft> drafts, Splitter splitter) {
         Draft whole = new Draft();
         drafts.forEach(draft -> whole.add(draft.operations, draft.shards, draft.bytes));
-        int maxMessageLength = splitter.router().core().maxMessageLength();
-        if (whole.bytes > Math.min(MAX_OPERATION_BYTES, maxMessageLength - Splitter.ENVELOPE_BYTES)) {
+        if (whole.bytes > splitter.entryBytes()) {
             return null;
         }
         Part part = encode(group, whole, splitter);
@@ -135,9 +189,11 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         RequestRouter router = splitter.router();
         UpdateWrite contents = new UpdateWrite(collection, List.copyOf(draft.operations), draft.shards);
         // The leader checks a compact message on its ingress thread, which a large payload would occupy for too long.
-        boolean isSmall = draft.bytes <= MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
+        long vectorBytes =
+                (long) Updates.points(draft.operations.getFirst()).size() * collection.dimension() * Float.BYTES;
+        boolean isSmall = draft.bytes - vectorBytes <= MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
         ClientRequest request = isSmall && splitter.allowsCompactMessages() ? contents.tryCompact(router) : null;
-        if (request == null || request.view().length() > router.core().maxMessageLength()) {
+        if (request == null || request.view().length() > router.maxEntryBytes()) {
             request = contents.toUpdate(router, draft.bytes);
         }
         return new Part(request.toGroup(group), draft.shards, contents);

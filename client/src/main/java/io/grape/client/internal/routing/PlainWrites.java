@@ -60,8 +60,10 @@ final class PlainWrites {
             List<PointId> ids = IntStream.range(0, view.pointCount())
                     .mapToObj(point -> new PointId(view.idHigh(point), view.idLow(point)))
                     .toList();
-            return of(view.collectionId(), ids, point -> 0, (request, positions) -> request.partOf(whole, positions))
-                    .split(splitter);
+            return encode(
+                    splitter.router(),
+                    splitter.byOwner(view.collectionId(), ids),
+                    (request, positions) -> request.partOf(whole, positions));
         };
     }
 
@@ -72,14 +74,21 @@ final class PlainWrites {
             BiFunction<ClientRequest, int[], ClientRequest> encoder) {
         return splitter -> {
             RequestRouter router = splitter.router();
-            List<Write.Part> parts = new ArrayList<>();
-            for (Splitter.Slice slice : splitter.byPoint(collectionId, ids, bytesAt, router.maxPoints())) {
-                ClientRequest request =
-                        encoder.apply(router.request(), slice.positions().toIntArray());
-                parts.add(new Write.Part(request.toGroup(slice.groupId()), slice.shards(), encoded(request)));
-            }
-            return parts;
+            return encode(router, splitter.byPoint(collectionId, ids, bytesAt, router.maxPoints()), encoder);
         };
+    }
+
+    private static List<Write.Part> encode(
+            RequestRouter router,
+            List<Splitter.Slice> slices,
+            BiFunction<ClientRequest, int[], ClientRequest> encoder) {
+        List<Write.Part> parts = new ArrayList<>();
+        for (Splitter.Slice slice : slices) {
+            ClientRequest request =
+                    encoder.apply(router.request(), slice.positions().toIntArray());
+            parts.add(new Write.Part(request.toGroup(slice.groupId()), slice.shards(), encoded(request)));
+        }
+        return parts;
     }
 
     private static long[] pick(long[] values, int[] positions) {

@@ -46,6 +46,7 @@ public final class RequestRouter implements RequestResplitter {
     private final boolean mayWait;
     private final long timeoutNs;
     private final @Nullable Credential credential;
+    private final boolean requiresAtomicWrites;
     private final WaitingReads waitingReads;
     private final Queue<ClientRequest> pool;
     private final Queue<ScatterGather> scatterPool;
@@ -63,6 +64,7 @@ public final class RequestRouter implements RequestResplitter {
         this.core = core;
         this.mayWait = mayWait;
         this.credential = null;
+        this.requiresAtomicWrites = false;
         this.timeoutNs = timeoutNs;
         // The callback API must not allocate however many of its requests are in flight.
         int capacity = Math.max(POOLED_REQUESTS, mayWait ? 0 : core.maxInFlight());
@@ -72,7 +74,9 @@ public final class RequestRouter implements RequestResplitter {
         this.waitingReads = new WaitingReads(core::nanoTime);
     }
 
-    private RequestRouter(RequestRouter shared, long timeoutNs, @Nullable Credential credential) {
+    private RequestRouter(
+            RequestRouter shared, long timeoutNs, @Nullable Credential credential, boolean requiresAtomicWrites) {
+        this.requiresAtomicWrites = requiresAtomicWrites;
         this.credential = credential;
         this.core = shared.core;
         this.mayWait = shared.mayWait;
@@ -85,12 +89,21 @@ public final class RequestRouter implements RequestResplitter {
 
     /** Returns a view of this router with another time limit. */
     public RequestRouter withTimeout(long limitNs) {
-        return new RequestRouter(this, limitNs, credential);
+        return new RequestRouter(this, limitNs, credential, requiresAtomicWrites);
     }
 
     /** Returns a router that sends an API key with each request, and shares this one's pools. */
     public RequestRouter withCredential(@Nullable Credential key) {
-        return new RequestRouter(this, timeoutNs, key);
+        return new RequestRouter(this, timeoutNs, key, requiresAtomicWrites);
+    }
+
+    /** Returns a view of this router whose updates are rejected instead of divided. */
+    public RequestRouter atomic() {
+        return new RequestRouter(this, timeoutNs, credential, true);
+    }
+
+    public boolean requiresAtomicWrites() {
+        return requiresAtomicWrites;
     }
 
     public @Nullable Credential credential() {
@@ -113,6 +126,11 @@ public final class RequestRouter implements RequestResplitter {
     /** Returns the maximum number of points in a message that lists them. */
     public int maxPoints() {
         return Math.min(core.maxBatchPoints(), GroupSizeEncodingEncoder.numInGroupMaxValue());
+    }
+
+    /** Returns the maximum size of a write that is sent as one message. */
+    public int maxEntryBytes() {
+        return Math.min(MessageLimits.MAX_ENTRY_BYTES, core.maxMessageLength());
     }
 
     /** Returns whether every node accepts the compact messages of the collection API. */
@@ -204,6 +222,15 @@ public final class RequestRouter implements RequestResplitter {
     }
 
     private boolean fitsOneMessage(int points, long bytes) {
+        if (table().soleOwner() != ShardTable.MULTIPLE_OWNERS) {
+            // With one data group, a write that fits a log entry is atomic. Older nodes limit its points.
+            int maxPoints = core.featureVersion() >= FeatureVersion.RELEASE_0_3
+                    ? GroupSizeEncodingEncoder.numInGroupMaxValue()
+                    : maxPoints();
+            if (points <= maxPoints && bytes <= maxEntryBytes()) {
+                return true;
+            }
+        }
         return points == 1
                 || (points <= maxPoints() && bytes <= Math.min(MessageLimits.PART_BYTES, core.maxMessageLength()));
     }

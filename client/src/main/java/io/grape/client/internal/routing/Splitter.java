@@ -65,6 +65,16 @@ public final class Splitter {
         return allowsCompactMessages;
     }
 
+    /** Returns whether one data group owns every shard. */
+    public boolean hasOneGroup() {
+        return table.soleOwner() != ShardTable.MULTIPLE_OWNERS;
+    }
+
+    /** Returns the maximum size of the contents of a part. */
+    public int entryBytes() {
+        return router.maxEntryBytes() - ENVELOPE_BYTES;
+    }
+
     /** Returns the size of the contents at which a part is full. */
     public int partBytes() {
         return Math.min(MessageLimits.PART_BYTES, router.core().maxMessageLength() - ENVELOPE_BYTES);

@@ -26,16 +26,19 @@ final class RpcCall {
     private final Supplier<Operations> operations;
     private final Supplier<Admission.Permit> permit;
     private final JsonNode body;
+    private final boolean isAtomic;
     private final Message.Builder response;
 
     RpcCall(
             Supplier<Operations> operations,
             Supplier<Admission.Permit> permit,
             JsonNode body,
+            boolean isAtomic,
             Message.Builder response) {
         this.operations = operations;
         this.permit = permit;
         this.body = body;
+        this.isAtomic = isAtomic;
         this.response = response;
         for (String name : List.of("timeout", "read_consistency")) {
             if (body.path(name).isNumber()) {
@@ -92,7 +95,9 @@ final class RpcCall {
             Duration remaining = Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
             timeout = timeout == null || remaining.compareTo(timeout) < 0 ? remaining : timeout;
         }
-        return operations().collection(collectionName(), timeout).withHeapListener(this::chargeResult);
+        CollectionClient collection =
+                operations().collection(collectionName(), timeout).withHeapListener(this::chargeResult);
+        return isAtomic ? collection.atomic() : collection;
     }
 
     /** Returns the {@link #collection()} once there is heap for a result of the given size. */

@@ -8,6 +8,7 @@ import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.DecodedSize;
 import io.grape.gateway.core.Operations;
+import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -35,27 +36,33 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private static final ThreadFactory THREADS =
             Thread.ofVirtual().name("grape-request").factory();
 
+    /** A header, because Qdrant's messages have no field for it. */
+    private static final Metadata.Key<String> ATOMIC = Metadata.Key.of("atomic", Metadata.ASCII_STRING_MARSHALLER);
+
     private final Backend backend;
     private final Rpc rpc;
     private final ServerCall<?, Message> call;
     private final String key;
+    private final String atomicHeader;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     private boolean hasRequest;
     private long requestHeapBytes;
     private Admission.@Nullable Permit permit;
     private @Nullable Operations operations;
 
-    private UnaryHandler(Backend backend, Rpc rpc, ServerCall<?, Message> call, String key) {
+    private UnaryHandler(Backend backend, Rpc rpc, ServerCall<?, Message> call, Metadata headers) {
         this.backend = backend;
         this.rpc = rpc;
         this.call = call;
-        this.key = key;
+        this.key = Authorization.key(headers);
+        Iterable<String> atomic = headers.getAll(ATOMIC);
+        this.atomicHeader = atomic == null ? "false" : String.join(",", atomic);
     }
 
     static ServerMethodDefinition<Supplier<byte[]>, Message> define(Backend backend, Rpc rpc) {
         ServerCallHandler<Supplier<byte[]>, Message> handler = (call, headers) -> {
             call.request(1);
-            return new UnaryHandler(backend, rpc, call, Authorization.key(headers));
+            return new UnaryHandler(backend, rpc, call, headers);
         };
         Role role = rpc.role();
         return ServerMethodDefinition.create(
@@ -115,7 +122,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         long startNs = System.nanoTime();
         Message.Builder response = rpc.response().newBuilderForType();
         JsonNode body = RequestTrees.parse(bytes, rpc.method().getInputType(), rpc.mayWrite(), this::admit);
-        RpcCall execution = new RpcCall(this::operations, this::permit, body, response);
+        RpcCall execution = new RpcCall(this::operations, this::permit, body, isAtomic(), response);
         if (rpc.role() != null) {
             // The first estimate already covers decoding an ordinary request.
             permit().charge(Math.max(0, DecodedSize.of(execution.body()) - requestHeapBytes / 4));
@@ -131,6 +138,16 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         }
         FieldDescriptor time = response.getDescriptorForType().findFieldByName("time");
         return (time == null ? response : response.setField(time, (System.nanoTime() - startNs) / 1e9)).build();
+    }
+
+    private boolean isAtomic() {
+        return switch (atomicHeader) {
+            case "true" -> true;
+            case "false" -> false;
+            default ->
+                throw ModelException.badRequest(
+                        "the header atomic is " + Checks.quote(atomicHeader) + ", but must be true or false");
+        };
     }
 
     /** Interrupting the client stops a read. Writes continue, so that a disconnect does not leave them half applied. */

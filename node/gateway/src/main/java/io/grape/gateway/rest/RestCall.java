@@ -29,7 +29,7 @@ final class RestCall {
     static final String COLLECTION = "/collections/{name}";
     static final String POINTS = COLLECTION + "/points";
 
-    private static final List<String> PARAMETERS = List.of("wait", "ordering", "consistency", "timeout");
+    private static final List<String> PARAMETERS = List.of("wait", "ordering", "consistency", "timeout", "atomic");
 
     private static final Pattern BOOLEAN = Pattern.compile("true|false");
     private static final Pattern ORDERING = Pattern.compile("weak|medium|strong");
@@ -38,11 +38,13 @@ final class RestCall {
 
     private final Call call;
     private final boolean waits;
+    private final boolean isAtomic;
     private final @Nullable Duration timeout;
 
     private RestCall(Call call) {
         this.call = call;
         waits = "true".equals(parameter("wait", BOOLEAN, "true or false"));
+        isAtomic = "true".equals(parameter("atomic", BOOLEAN, "true or false"));
         // Raft satisfies every ordering and consistency level.
         parameter("ordering", ORDERING, "weak, medium or strong");
         parameter("consistency", CONSISTENCY, "a number of replicas, majority, quorum or all");
@@ -145,7 +147,8 @@ final class RestCall {
     }
 
     CollectionClient collection() {
-        return operations().collection(name(), timeout).withHeapListener(call::charge);
+        CollectionClient collection = operations().collection(name(), timeout).withHeapListener(call::charge);
+        return isAtomic ? collection.atomic() : collection;
     }
 
     /** Returns the collection once the heap has space for a result of the given number of points. */

@@ -68,6 +68,24 @@ class GrpcApiTest {
     }
 
     @Test
+    void atomicHeaderRejectsAWriteThatExceedsALogEntry() {
+        String name = "collection_name:'grpc-atomic' ";
+        String point = "points{id{num:1} vectors{vector{data:1}} payload{key:'text' value{string_value:'"
+                + "x".repeat(1 << 10) + "'}}} ";
+        try (TextClient client = new TextClient(TestCluster.shared().gateway(0))) {
+            client.call("Collections/Create", name + "vectors_config{params{size:1 distance:Dot}}");
+            client.header("atomic", "true");
+            client.call("Points/Upsert", name + point);
+            assertThat(client.status("Points/Upsert", name + point.repeat(9 << 10))
+                            .getDescription())
+                    .contains("cannot be atomic");
+            client.header("atomic", "yes");
+            assertThat(client.status("Points/Upsert", name + point).getDescription())
+                    .contains("must be true or false");
+        }
+    }
+
+    @Test
     void administrationMessagesMirrorTheirRecords() {
         assertSameFields(TextClient.rpc("Cluster/GetState").method().getOutputType(), ClusterState.class);
         assertSameFields(TextClient.rpc("Cluster/GetShards").method().getOutputType(), ShardMap.class);

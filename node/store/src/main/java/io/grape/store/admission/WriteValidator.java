@@ -35,12 +35,10 @@ public final class WriteValidator {
         if (request.length() > MessageLimits.MAX_ENTRY_BYTES) {
             return tooLarge(request);
         }
-        if (request.operation().routing() == Operation.Routing.BY_POINT) {
-            int count = request.pointCount();
-            int maxPoints = limits.node().maxBatchPoints();
-            if (count == 0 || count > maxPoints) {
-                return Rejections.invalidBatchSize(request, count, "points", maxPoints);
-            }
+        // There is no maximum count, because an atomic write may fill its entry.
+        if (request.operation().routing() == Operation.Routing.BY_POINT && request.pointCount() == 0) {
+            return Rejections.invalidBatchSize(
+                    request, 0, "points", limits.node().maxBatchPoints());
         }
         if (request.sequence() < 1) {
             return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);

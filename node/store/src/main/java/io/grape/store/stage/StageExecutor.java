@@ -20,6 +20,9 @@ public final class StageExecutor {
     /** A read in id order stops at this size, and the coordinator asks for the rest. */
     private static final int PAGE_BYTES = 4 << 20;
 
+    /** The page of a group that has all points of the read. What one atomic write stored must fit in one snapshot. */
+    private static final int SOLE_PAGE_BYTES = 16 << 20;
+
     private final StageContext context;
     private final int maxK;
     private final int maxBytes;
@@ -85,7 +88,7 @@ public final class StageExecutor {
                             + " (limits.max-k); request fewer hits, or scroll in id order");
         }
         List<StageHit> hits = new ArrayList<>();
-        long pageEnd = bytes + PAGE_BYTES;
+        long pageEnd = bytes + (context.ownsAllShards() ? SOLE_PAGE_BYTES : PAGE_BYTES);
         PointId next = null;
         for (RowRanker.Entry entry : entries) {
             if (isPaged && (hits.size() == maxK || bytes >= pageEnd)) {

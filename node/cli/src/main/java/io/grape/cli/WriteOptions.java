@@ -1,16 +1,27 @@
 package io.grape.cli;
 
+import io.grape.client.CollectionClient;
+import io.grape.client.collection.WriteResult;
 import io.grape.model.update.Update;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The {@code --if-version} option shared by commands that write points. */
-final class VersionOptions {
+/** The options shared by commands that write points. */
+final class WriteOptions {
     @Option(
             names = "--if-version",
             paramLabel = "VERSION",
             description = "Compare-and-set on one point: fail unless it has this version, or is absent if that is 0")
     private @Nullable Long version;
+
+    @Option(names = "--atomic", description = "Fail without changing anything unless the whole write can be atomic")
+    private boolean isAtomic;
+
+    /** Applies operations as one update. */
+    WriteResult apply(CollectionClient collection, List<Update> operations) {
+        return (isAtomic ? collection.atomic() : collection).update(operations);
+    }
 
     /** Adds the condition, if there is one, to an operation. */
     Update guard(Update update) {
