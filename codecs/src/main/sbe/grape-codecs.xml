@@ -189,6 +189,8 @@
             <validValue name="COMPACTED" description="The requested log position is no longer retained">74</validValue>
             <validValue name="UNKNOWN_POINT" description="A listed point does not exist">85</validValue>
             <validValue name="PAYLOAD_CONFLICT" description="A stored value cannot be incremented or appended to">86</validValue>
+            <validValue name="UNKNOWN_SHARD_KEY" description="The collection has no such shard key">87</validValue>
+            <validValue name="SHARD_KEY_EXISTS" description="The shard key already exists">88</validValue>
             <validValue name="MEMORY_LIMIT" description="The node's memory budget for vectors is exhausted">80</validValue>
             <validValue name="STORAGE_FULL" description="Not enough disk space for the write">81</validValue>
             <validValue name="PORT_IN_USE" description="A listen address is already in use">100</validValue>

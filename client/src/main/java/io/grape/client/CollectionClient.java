@@ -9,6 +9,7 @@ import io.grape.client.collection.ScrollPage;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.internal.call.CollectionBinding;
 import io.grape.client.internal.call.CompactionCall;
+import io.grape.client.internal.call.KeyedWrites;
 import io.grape.client.internal.call.QueryCall;
 import io.grape.client.internal.call.ReadOptions;
 import io.grape.client.internal.query.Coordinator;
@@ -20,6 +21,8 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.FacetRequest;
@@ -59,6 +62,9 @@ import org.jspecify.annotations.Nullable;
  * to be closed.
  */
 public final class CollectionClient {
+    /** Bounds the time for which creating shard keys delays the other writes of a group. */
+    private static final int KEYS_PER_UPDATE = 4096;
+
     private final GrapeClient client;
     private final RequestRouter router;
     private final CollectionBinding binding;
@@ -75,7 +81,7 @@ public final class CollectionClient {
         return new CollectionClient(client, router, binding, changed);
     }
 
-    /** Returns the collection as last looked up, without a request; see {@link #describe}. */
+    /** Returns the collection as last looked up, without a request. For its counts, use {@link #describe}. */
     public CollectionInfo collection() {
         return binding.cached();
     }
@@ -87,7 +93,7 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withConsistency(Consistency level) {
-        return with(new ReadOptions(Objects.requireNonNull(level, "level"), options.node(), options.heapListener()));
+        return with(new ReadOptions(Objects.requireNonNull(level, "level"), options.node(), options.heapListener(), options.shardKeys()));
     }
 
     /**
@@ -97,7 +103,24 @@ public final class CollectionClient {
      * @param nodeId one of {@link GrapeClient#memberIds}
      */
     public CollectionClient onNode(int nodeId) {
-        return with(new ReadOptions(Consistency.LOCAL, nodeId, options.heapListener()));
+        return with(new ReadOptions(Consistency.LOCAL, nodeId, options.heapListener(), options.shardKeys()));
+    }
+
+    /** Returns a view of the points of one shard key; see {@link #withShardKeys}. */
+    public CollectionClient withShardKey(ShardKey key) {
+        return withShardKeys(ShardKeySelector.of(key));
+    }
+
+    /**
+     * Returns a view whose reads and writes use the given shard keys, unless a request or operation names its own. They
+     * contact only the groups of those keys.
+     *
+     * @param selector keys of a collection with custom sharding
+     * @return a lightweight view of the same collection
+     */
+    public CollectionClient withShardKeys(ShardKeySelector selector) {
+        Objects.requireNonNull(selector, "selector");
+        return with(new ReadOptions(options.consistency(), options.node(), options.heapListener(), selector));
     }
 
     /**
@@ -132,7 +155,7 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withHeapListener(LongConsumer listener) {
-        return with(new ReadOptions(options.consistency(), options.node(), listener));
+        return with(new ReadOptions(options.consistency(), options.node(), listener, options.shardKeys()));
     }
 
     /**
@@ -405,6 +428,46 @@ public final class CollectionClient {
         return binding.remember(client.catalog().alter(binding.resolve(), changes));
     }
 
+    /**
+     * Creates a shard key. This is an ordinary write to the key's group, and needs the same permission.
+     *
+     * @throws GrapeException with {@code SHARD_KEY_EXISTS}, or {@code BAD_REQUEST} unless the collection has custom sharding
+     */
+    public void createShardKey(ShardKey key) {
+        update(Update.KeyChange.CREATE.shardKey(key));
+    }
+
+    /**
+     * Creates those of the shard keys that do not exist, many per log entry. After a failure it can be repeated.
+     *
+     * @return the number of keys that were created
+     */
+    public long createShardKeys(List<ShardKey> keys) {
+        long created = 0;
+        for (int start = 0; start < keys.size(); start += KEYS_PER_UPDATE) {
+            List<ShardKey> some = keys.subList(start, Math.min(keys.size(), start + KEYS_PER_UPDATE));
+            created += update(Update.KeyChange.CREATE_IF_ABSENT.shardKey(new ShardKeySelector.Keys(some)))
+                    .changed();
+        }
+        return created;
+    }
+
+    /**
+     * Deletes a shard key and its points. The points are deleted in bounded steps, which reads can observe, and the key
+     * last. After a failure the key may remain with some of its points; repeat the call.
+     *
+     * @throws GrapeException with {@code UNKNOWN_SHARD_KEY}, or {@code BAD_REQUEST} unless the collection has custom sharding
+     */
+    public void deleteShardKey(ShardKey key) {
+        // An alias that is switched between two steps must not redirect the deletion.
+        CollectionClient fixed = new CollectionClient(client, router, binding.fixed(), options);
+        long deleted;
+        do {
+            deleted = fixed.update(Update.KeyChange.SHRINK.shardKey(key)).changed();
+        } while (deleted == Update.KeyChange.SHRINK_POINTS);
+        fixed.update(Update.KeyChange.DELETE.shardKey(key));
+    }
+
     /** Inserts points, or replaces them whole; see {@link #update(List)}. */
     public WriteResult upsert(Point... points) {
         return upsert(List.of(points));
@@ -462,6 +525,6 @@ public final class CollectionClient {
      * payloads before the future completes. Cancelling it does not undo the parts that were sent.
      */
     public CompletableFuture<WriteResult> updateAsync(List<? extends Update> operations) {
-        return binding.update(router, List.copyOf(operations));
+        return binding.update(router, KeyedWrites.perKey(operations, options.shardKeys()));
     }
 }

@@ -70,6 +70,8 @@ public enum RetryAdvice {
                     VALIDATION_FAILED,
                     BAD_REQUEST,
                     UNKNOWN_VECTOR,
+                    UNKNOWN_SHARD_KEY,
+                    SHARD_KEY_EXISTS,
                     STALE_CATALOG,
                     UNKNOWN_COLLECTION,
                     COLLECTION_EXISTS,

@@ -14,6 +14,9 @@ import io.grape.platform.HotPath;
  *     16     8  idHigh        upper 64 bits of the point id, little-endian; 0 for numeric ids
  * </pre>
  *
+ * <p>If the collection id has {@link #BY_KEY_FLAG}, the id is a stored id, and all but its first 54 bits count as zero.
+ * Those bits identify the shard key, so all rows of a key have the same hash.
+ *
  * <p>The shard is the top {@code log2(shardCount)} bits of the hash. The implementation is specialized for 24 bytes:
  * three 8-byte rounds, with no 32-byte stripes and no remainder.
  *
@@ -26,6 +29,11 @@ public final class ShardHash {
     /** Hash version, recorded in {@code RouteReply.hashVersion} and in collection metadata. */
     public static final int VERSION = 1;
 
+    /** Set in the id of a collection that is sharded by key, so that routing needs no catalog. Such ids have nine digits. */
+    public static final int BY_KEY_FLAG = 1 << 29;
+
+    private static final long KEY_PREFIX_MASK = -1L << 10;
+
     private static final long PRIME_1 = 0x9E3779B185EBCA87L;
     private static final long PRIME_2 = 0xC2B2AE3D27D4EB4FL;
     private static final long PRIME_3 = 0x165667B19E3779F9L;
@@ -35,6 +43,18 @@ public final class ShardHash {
     private static final long INPUT_LENGTH = 24;
 
     private ShardHash() {}
+
+    /** Returns whether the collection with this id is sharded by key. */
+    @HotPath
+    public static boolean isByKey(int collectionId) {
+        return collectionId >= BY_KEY_FLAG && collectionId < 2 * BY_KEY_FLAG;
+    }
+
+    /** Returns a collection's id without {@link #BY_KEY_FLAG}. These numbers are assigned in ascending order. */
+    @HotPath
+    public static int serialNumber(int collectionId) {
+        return isByKey(collectionId) ? collectionId - BY_KEY_FLAG : collectionId;
+    }
 
     /**
      * Hashes a collection id and a point id.
@@ -47,8 +67,9 @@ public final class ShardHash {
     public static long hash(int collectionId, long idHigh, long idLow) {
         long hash = SEED + PRIME_5 + INPUT_LENGTH;
         hash = round(hash, Integer.toUnsignedLong(collectionId));
-        hash = round(hash, idLow);
-        hash = round(hash, idHigh);
+        boolean isByKey = isByKey(collectionId);
+        hash = round(hash, isByKey ? 0 : idLow);
+        hash = round(hash, isByKey ? idHigh & KEY_PREFIX_MASK : idHigh);
         hash ^= hash >>> 33;
         hash *= PRIME_2;
         hash ^= hash >>> 29;

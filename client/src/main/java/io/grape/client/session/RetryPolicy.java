@@ -88,6 +88,8 @@ final class RetryPolicy {
                     VALIDATION_FAILED,
                     BAD_REQUEST,
                     UNKNOWN_VECTOR,
+                    UNKNOWN_SHARD_KEY,
+                    SHARD_KEY_EXISTS,
                     BATCH_TOO_LARGE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> true;

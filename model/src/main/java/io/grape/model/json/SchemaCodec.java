@@ -12,6 +12,7 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.util.ArrayList;
@@ -62,6 +63,9 @@ public final class SchemaCodec {
         if (!sparse.isEmpty()) {
             tree.set("sparse_vectors", sparse);
         }
+        if (schema.sharding() == Sharding.BY_KEY) {
+            tree.put("sharding_method", "custom");
+        }
         ObjectNode indexes = tree.putObject("payload_schema");
         schema.indexes().forEach((path, index) -> indexes.set(path.toString(), encodeIndex(index)));
         return tree.put("default_ef", schema.defaultEf()).set("metadata", schema.metadata());
@@ -71,10 +75,6 @@ public final class SchemaCodec {
     public static CollectionSchema decode(JsonNode tree) {
         Input in = Input.of(tree);
         in.refuse("init_from", "copy the points with scroll and upsert");
-        if (in.has("sharding_method") && !in.get("sharding_method").is("auto")) {
-            throw ModelException.badRequest(
-                    "only sharding_method auto is supported; store the key in the payload and filter on it");
-        }
         Input vectors = in.get("vectors");
         boolean single = vectors.node().path("size").isNumber()
                 || vectors.node().path("distance").isString();
@@ -96,12 +96,17 @@ public final class SchemaCodec {
                 indexes,
                 in.get("default_ef").or(0, Input::count),
                 in.get("metadata").payloadOrEmpty(),
-                collectionOptions(in));
+                collectionOptions(in),
+                in.get("sharding_method").or(Sharding.BY_ID, SchemaCodec::sharding));
     }
 
     /** Decodes the body that updates a collection. */
     public static List<SchemaChange> decodeUpdate(JsonNode tree) {
         Input in = Input.of(tree);
+        if (in.has("sharding_method") || in.get("params").has("sharding_method")) {
+            throw ModelException.badRequest(
+                    "sharding_method is fixed when a collection is created; copy the points to a new collection");
+        }
         List<SchemaChange> changes = new ArrayList<>();
         ObjectNode options = collectionOptions(in);
         changes.add(new SchemaChange.SetOptions(
@@ -197,6 +202,11 @@ public final class SchemaCodec {
             tree.putObject("multivector_config").put("comparator", "max_sim");
         }
         return spec.datatype() == Datatype.FLOAT32 ? tree : tree.set("datatype", Trees.scalar(spec.datatype()));
+    }
+
+    private static Sharding sharding(Input method) {
+        method.require(method.is("auto") || method.is("custom"), "auto or custom");
+        return method.is("custom") ? Sharding.BY_KEY : Sharding.BY_ID;
     }
 
     private static VectorSpec dense(Input in) {

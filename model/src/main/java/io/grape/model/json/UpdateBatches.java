@@ -42,7 +42,7 @@ public final class UpdateBatches {
             // The number of operations and of points each have a header of variable length.
             return 2L * HEADER_BYTES + encode(update).length;
         }
-        long bytes = update instanceof Update.IfVersion ? MEMBER_NAMES_BYTES : 0;
+        long bytes = Updates.unkeyed(update) instanceof Update.IfVersion ? MEMBER_NAMES_BYTES : 0;
         for (Point point : points) {
             bytes += maxSize(point);
         }

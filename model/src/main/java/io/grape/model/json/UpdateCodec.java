@@ -20,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The syntax of write operations: an object whose one member names the operation, as in a Qdrant batch.
  *
  * <p>Grape adds {@code increment: {key, by}}, {@code append: {key, values}} and, in any body, {@code if_version}.
+ * It also adds {@code change_shard_key: {shard_key, action}}.
  */
 public final class UpdateCodec {
     private UpdateCodec() {}
@@ -36,6 +37,9 @@ public final class UpdateCodec {
     private static ObjectNode encodeWith(Update update, ObjectNode body) {
         return switch (update) {
             case Update.IfVersion guarded -> encodeWith(guarded.update(), body.put("if_version", guarded.version()));
+            case Update.Keyed keyed ->
+                encodeWith(keyed.update(), body.set("shard_key", ShardKeyCodec.encodeSelector(keyed.selector())));
+            case Update.KeyChange change -> Trees.object("change_shard_key", body.set("action", Trees.scalar(change)));
             case Update.Upsert upsert ->
                 Trees.object(
                         "upsert",
@@ -90,7 +94,7 @@ public final class UpdateCodec {
     }
 
     static Update update(Input tagged) {
-        String operation = tagged.variant(
+        String operation = tagged.has("change_shard_key") ? "change_shard_key" : tagged.variant(
                 "upsert",
                 "update_vectors",
                 "delete",
@@ -101,8 +105,9 @@ public final class UpdateCodec {
                 "delete_vectors",
                 "increment",
                 "append");
-        Input in = tagged.get(operation).withoutShardKey();
+        Input in = tagged.get(operation);
         Update update = switch (operation) {
+            case "change_shard_key" -> in.get("action").constant(Update.KeyChange.class);
             case "upsert" -> upsert(in);
             case "update_vectors" ->
                 new Update.UpdateVectors(
@@ -128,7 +133,8 @@ public final class UpdateCodec {
                         in.get("key").path(),
                         in.get("values").list(value -> Payloads.value(value.node())));
         };
-        return in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
+        Update guarded = in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
+        return in.has("shard_key") ? guarded.shardKey(ShardKeyCodec.selector(in.get("shard_key"))) : guarded;
     }
 
     private static Update upsert(Input in) {

@@ -24,17 +24,18 @@ public final class UpdateRequests {
     /** What a read adds to a point, so that its results can be written back. */
     private static final Set<String> RESULT_MEMBERS = Set.of("version", "score", "order_value");
 
-    private static final Map<String, List<String>> OPERATIONS = Map.of(
-            "upsert", List.of("points", "batch", "update_filter", "update_mode", "if_version"),
-            "update_vectors", List.of("points", "update_filter", "if_version"),
-            "delete", List.of("points", "filter", "if_version"),
-            "set_payload", List.of("points", "filter", "payload", "key", "if_version"),
-            "overwrite_payload", List.of("points", "filter", "payload", "if_version"),
-            "delete_payload", List.of("points", "filter", "keys", "if_version"),
-            "clear_payload", List.of("points", "filter", "if_version"),
-            "delete_vectors", List.of("points", "filter", "vector", "vectors", "if_version"),
-            "increment", List.of("points", "filter", "key", "by", "if_version"),
-            "append", List.of("points", "filter", "key", "values", "if_version"));
+    private static final Map<String, List<String>> OPERATIONS = Map.ofEntries(
+            Map.entry("change_shard_key", List.of("action", "shard_key")),
+            Map.entry("upsert", List.of("points", "batch", "update_filter", "update_mode", "if_version", "shard_key")),
+            Map.entry("update_vectors", List.of("points", "update_filter", "if_version", "shard_key")),
+            Map.entry("delete", List.of("points", "filter", "if_version", "shard_key")),
+            Map.entry("set_payload", List.of("points", "filter", "payload", "key", "if_version", "shard_key")),
+            Map.entry("overwrite_payload", List.of("points", "filter", "payload", "if_version", "shard_key")),
+            Map.entry("delete_payload", List.of("points", "filter", "keys", "if_version", "shard_key")),
+            Map.entry("clear_payload", List.of("points", "filter", "if_version", "shard_key")),
+            Map.entry("delete_vectors", List.of("points", "filter", "vector", "vectors", "if_version", "shard_key")),
+            Map.entry("increment", List.of("points", "filter", "key", "by", "if_version", "shard_key")),
+            Map.entry("append", List.of("points", "filter", "key", "values", "if_version", "shard_key")));
 
     private static final List<String> POINT = List.of("id", "vector", "vectors", "payload");
 
@@ -66,7 +67,7 @@ public final class UpdateRequests {
 
     /** Decodes {@code {operations: [...]}}. */
     public static List<Update> decodeBatch(JsonNode tree) {
-        Input in = Input.request(tree);
+        Input in = Input.of(tree);
         checkMembers(in, List.of("operations"), PARAMETERS);
         return in.get("operations").list(UpdateRequests::operation);
     }

@@ -31,6 +31,11 @@ public record KeyedId(ShardKey key, PointId id) {
                 .array();
     }
 
+    @Override
+    public String toString() {
+        return id + " of shard key " + key;
+    }
+
     /** Reads the stored form; throws {@link ModelException} if it is malformed. */
     public static KeyedId fromBytes(byte[] bytes, int offset, int length) {
         ShardKey key = ShardKey.fromBytes(bytes, offset + ID_BYTES, length - ID_BYTES);

@@ -40,6 +40,11 @@ public final class StoredIds {
         return (storedHigh & ~PREFIX_MASK) == 0;
     }
 
+    /** Returns whether the high half of a stored id is that of a point with a UUID. Otherwise the low half is its id. */
+    public static boolean isUuid(long storedHigh) {
+        return (storedHigh & UUID_KIND) != 0;
+    }
+
     /** Returns the key. */
     public ShardKey key() {
         return key;

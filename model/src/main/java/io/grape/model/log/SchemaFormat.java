@@ -15,6 +15,7 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class SchemaFormat {
     private static CollectionSchema schema(JsonNode tree, int featureVersion, int defaultAnalysisVersion) {
         Input in = Input.of(tree);
         in.refuse("init_from", "copy the points with scroll and upsert");
-        if (in.has("sharding_method") && !in.get("sharding_method").is("auto")) {
+        if (featureVersion < FeatureVersion.RELEASE_0_3 && in.has("sharding_method") && !in.get("sharding_method").is("auto")) {
             throw ModelException.badRequest(
                     "only sharding_method auto is supported; store the key in the payload and filter on it");
         }
@@ -81,7 +82,8 @@ final class SchemaFormat {
                 indexes,
                 in.get("default_ef").or(0, Input::count),
                 in.get("metadata").payloadOrEmpty(),
-                collectionOptions(in));
+                collectionOptions(in),
+                in.get("sharding_method").or(Sharding.BY_ID, SchemaFormat::sharding));
     }
 
     /** Decodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
@@ -116,6 +118,11 @@ final class SchemaFormat {
                         in.get("old_alias_name").string(),
                         in.get("new_alias_name").string());
         };
+    }
+
+    private static Sharding sharding(Input method) {
+        method.require(method.is("auto") || method.is("custom"), "auto or custom");
+        return method.is("custom") ? Sharding.BY_KEY : Sharding.BY_ID;
     }
 
     private static VectorSpec dense(Input in) {
@@ -215,7 +222,8 @@ final class SchemaFormat {
                 body.indexes(),
                 body.defaultEf(),
                 body.metadata(),
-                body.options());
+                body.options(),
+                body.sharding());
         return new CollectionDefinition(
                 in.get("id").count(),
                 in.get("name").string(),

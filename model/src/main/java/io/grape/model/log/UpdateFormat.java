@@ -1,13 +1,16 @@
 package io.grape.model.log;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.json.Input;
+import io.grape.model.key.ShardKey;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,8 @@ final class UpdateFormat {
     }
 
     Update update(Input tagged) {
-        String operation = tagged.variant(
+        boolean allowsKeys = featureVersion >= FeatureVersion.RELEASE_0_3;
+        String operation = allowsKeys && tagged.has("change_shard_key") ? "change_shard_key" : tagged.variant(
                 "upsert",
                 "update_vectors",
                 "delete",
@@ -38,8 +42,11 @@ final class UpdateFormat {
                 "increment",
                 "append");
         Input in = tagged.get(operation);
-        in.refuse("shard_key", "store the key in the payload and filter on it");
+        if (!allowsKeys) {
+            in.refuse("shard_key", "store the key in the payload and filter on it");
+        }
         Update update = switch (operation) {
+            case "change_shard_key" -> in.get("action").constant(Update.KeyChange.class);
             case "upsert" -> upsert(in);
             case "update_vectors" ->
                 new Update.UpdateVectors(in.get("points").list(this::point), filters.filter(in.get("update_filter")));
@@ -64,7 +71,20 @@ final class UpdateFormat {
                         in.get("key").path(),
                         in.get("values").list(value -> Payloads.value(value.node())));
         };
-        return in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
+        Update guarded = in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
+        return in.has("shard_key") ? guarded.shardKey(shardKey(in.get("shard_key"))) : guarded;
+    }
+
+    /** The client resolves lists and fallbacks, because their keys may be in different groups. */
+    private static ShardKey shardKey(Input in) {
+        if (in.node().isString()) {
+            return ShardKey.of(in.string());
+        }
+        String expected = "a string or an integer from 0 to 2^64-1";
+        in.require(in.node().isIntegralNumber(), expected);
+        BigInteger number = in.node().bigIntegerValue();
+        in.require(number.signum() >= 0 && number.bitLength() <= Long.SIZE, expected);
+        return ShardKey.of(number.longValue());
     }
 
     private Update upsert(Input in) {

@@ -31,6 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param defaultEf search breadth of queries that specify none; 0 leaves the choice to the server
  * @param metadata application data about the collection
  * @param options Qdrant tuning options, which are stored and reported but have no effect
+ * @param sharding what selects the shard of a point; no schema change alters it
  */
 public record CollectionSchema(
         long version,
@@ -39,7 +40,8 @@ public record CollectionSchema(
         Map<PayloadPath, PayloadIndex> indexes,
         int defaultEf,
         ObjectNode metadata,
-        ObjectNode options) {
+        ObjectNode options,
+        Sharding sharding) {
     /** Maximum number of named vectors. */
     public static final int MAX_VECTORS = 64;
     /** Maximum number of payload indexes. */
@@ -69,7 +71,7 @@ public record CollectionSchema(
 
     /** Returns a schema without vectors or indexes. */
     public static CollectionSchema empty() {
-        return new CollectionSchema(0, List.of(), 0, Map.of(), 0, Payloads.empty(), Payloads.empty());
+        return new CollectionSchema(0, List.of(), 0, Map.of(), 0, Payloads.empty(), Payloads.empty(), Sharding.BY_ID);
     }
     /** Returns a schema with a dense float32 default vector. */
     public static CollectionSchema of(int dimension, Metric metric) {
@@ -122,7 +124,7 @@ public record CollectionSchema(
         }
         List<VectorColumn> changed = new ArrayList<>(columns);
         changed.add(new VectorColumn(nextColumnId, name, spec));
-        return new CollectionSchema(version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options);
+        return new CollectionSchema(version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options, sharding);
     }
 
     /** Returns a copy without the named vector, which need not exist. */
@@ -132,7 +134,7 @@ public record CollectionSchema(
     }
 
     CollectionSchema withColumns(List<VectorColumn> changed) {
-        return new CollectionSchema(version, changed, nextColumnId, indexes, defaultEf, metadata, options);
+        return new CollectionSchema(version, changed, nextColumnId, indexes, defaultEf, metadata, options, sharding);
     }
 
     /** Returns a copy with an index that replaces any other on the same path. */
@@ -144,32 +146,37 @@ public record CollectionSchema(
     public CollectionSchema withIndex(String path, PayloadIndex index) {
         Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
         changed.put(PayloadPath.parse(path), index);
-        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options);
+        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding);
     }
 
     /** Returns a copy without the index on {@code path}, which need not exist. */
     public CollectionSchema withoutIndex(String path) {
         Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
         changed.remove(PayloadPath.parse(path));
-        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options);
+        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding);
     }
     /** Returns a copy with the given version. */
     public CollectionSchema version(long version) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
     }
 
     /** Returns a copy with the given default search breadth. */
     public CollectionSchema defaultEf(int defaultEf) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
+    }
+
+    /** Returns a copy with the given sharding, for a collection that is yet to be created. */
+    public CollectionSchema sharding(Sharding sharding) {
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
     }
 
     /** Returns a copy with the given metadata. */
     public CollectionSchema metadata(ObjectNode metadata) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
     }
 
     /** Returns a copy with the given tuning options. */
     public CollectionSchema options(ObjectNode options) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
     }
 }

@@ -7,6 +7,8 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +71,19 @@ public sealed interface Update {
                 selector,
                 PayloadPath.parse(path),
                 Arrays.stream(values).map(Payloads::value).toList());
+    }
+
+    /**
+     * Confines this operation to a shard key, or repeats it under several. A collection with custom sharding requires
+     * this, and others reject it. The operation fails with {@code UNKNOWN_SHARD_KEY} if a key does not exist.
+     */
+    default Keyed shardKey(ShardKeySelector selector) {
+        return new Keyed(this, selector);
+    }
+
+    /** Confines this operation to one shard key; see {@link #shardKey(ShardKeySelector)}. */
+    default Keyed shardKey(ShardKey key) {
+        return shardKey(ShardKeySelector.of(key));
     }
 
     /**
@@ -186,6 +201,36 @@ public sealed interface Update {
             values.forEach(Payloads::check);
         }
     }
+    /** An operation on the {@linkplain #shardKey shard key} itself. Creating or deleting a key counts as one change. */
+    enum KeyChange implements Update {
+        /** Creates the key, or fails with {@code SHARD_KEY_EXISTS}. */
+        CREATE,
+        /** Creates the key unless it exists. */
+        CREATE_IF_ABSENT,
+        /**
+         * Deletes the key's first {@link #SHRINK_POINTS} points in the order of their stored ids, so that deleting a large
+         * key does not delay the group's other writes. It must be the only operation of its request.
+         */
+        SHRINK,
+        /** Deletes the key and all of its points. */
+        DELETE;
+
+        /** Part of the meaning of committed entries, so it must not change. */
+        public static final int SHRINK_POINTS = 16_384;
+    }
+
+    /** An operation under shard keys; see {@link Update#shardKey}. In the log and the change feed it has exactly one. */
+    record Keyed(Update update, ShardKeySelector selector) implements Update {
+        public Keyed {
+            if (Updates.shardKeys(update) != null) {
+                throw ModelException.badRequest("the operation already has a shard key; give all keys in one selector");
+            }
+            if (selector instanceof ShardKeySelector.Keys listed && listed.keys().isEmpty()) {
+                throw ModelException.badRequest("the list of shard keys is empty; a write needs at least one");
+            }
+        }
+    }
+
     /** A compare-and-set; see {@link Update#ifVersion}. */
     record IfVersion(Update update, long version) implements Update {
         public IfVersion {
@@ -207,6 +252,8 @@ public sealed interface Update {
                 case UpdateVectors vectors ->
                     vectors.points().stream().map(Point::id).toList();
                 case Selecting selecting -> selecting.selector() instanceof Selector.Ids ids ? ids.ids() : List.of();
+                case Keyed keyed -> ids(keyed.update());
+                case KeyChange unused -> List.of();
                 case IfVersion inner ->
                     throw ModelException.badRequest("the operation already expects version " + inner.version());
             };

@@ -8,6 +8,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.filter.GeoCost;
+import io.grape.model.key.ShardKey;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,10 +61,25 @@ public final class UpdateCost {
      * @throws GrapeException with {@code WRITE_TOO_EXPENSIVE}
      */
     public static long check(List<Update> operations) {
-        UpdateCost cost = new UpdateCost();
-        operations.forEach(operation -> cost.add(Updates.unconditional(operation)));
-        long scans = cost.scansOfEveryPoint
-                + cost.scansById.values().stream().max(Long::compare).orElse(0L);
+        // Operations under different keys share no point.
+        Map<String, UpdateCost> byKey = new HashMap<>();
+        for (Update operation : operations) {
+            ShardKey key = Updates.onlyShardKey(operation);
+            // Strings keep the map fast if a client chooses keys with equal hashes.
+            String name = key == null ? "" : new String(key.toBytes(), StandardCharsets.ISO_8859_1);
+            UpdateCost cost = byKey.computeIfAbsent(name, unused -> new UpdateCost());
+            cost.add(Updates.unwrapped(operation));
+            cost.heapBytes += key == null ? 0 : FILTER_BYTES + ID_BYTES * (1L + Updates.ids(operation).size());
+        }
+        long scans = 0;
+        long evaluations = 0;
+        long heapBytes = 0;
+        for (UpdateCost cost : byKey.values()) {
+            long listedScans = cost.scansById.values().stream().max(Long::compare).orElse(0L);
+            scans = Math.max(scans, cost.scansOfEveryPoint + listedScans);
+            evaluations += cost.evaluations + cost.conditionsOnEveryPoint * cost.listedIds;
+            heapBytes += cost.heapBytes + cost.listedIds * ID_BYTES;
+        }
         if (scans > MAX_SCANS) {
             throw new GrapeException(
                     ErrorCode.WRITE_TOO_EXPENSIVE,
@@ -72,14 +88,13 @@ public final class UpdateCost {
                             + " paths with [], but the maximum is " + MAX_SCANS
                             + "; divide it into several updates, or find the points with a scroll and list their ids");
         }
-        long evaluations = cost.evaluations + cost.conditionsOnEveryPoint * cost.listedIds;
         if (evaluations > MAX_EVALUATIONS) {
             throw new GrapeException(
                     ErrorCode.WRITE_TOO_EXPENSIVE,
                     "the update evaluates " + evaluations + " conditions on its listed points, but the maximum is "
                             + MAX_EVALUATIONS + "; list fewer points at once");
         }
-        return cost.heapBytes + cost.listedIds * ID_BYTES;
+        return heapBytes;
     }
 
     private void add(Update operation) {

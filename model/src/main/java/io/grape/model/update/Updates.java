@@ -7,7 +7,10 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -25,19 +28,70 @@ public final class Updates {
 
     /** Returns the operation without its version condition. */
     public static Update unconditional(Update update) {
-        return update instanceof Update.IfVersion conditional ? conditional.update() : update;
+        return switch (update) {
+            case Update.IfVersion conditional -> conditional.update();
+            case Update.Keyed keyed -> unconditional(keyed.update()).shardKey(keyed.selector());
+            default -> update;
+        };
+    }
+
+    /** Returns the operation without its shard keys. */
+    public static Update unkeyed(Update update) {
+        return switch (update) {
+            case Update.Keyed keyed -> keyed.update();
+            case Update.IfVersion(Update.Keyed keyed, long version) -> keyed.update().ifVersion(version);
+            default -> update;
+        };
+    }
+
+    /** Returns the operation without its version condition and its shard keys. */
+    public static Update unwrapped(Update update) {
+        return unconditional(unkeyed(update));
+    }
+
+    /** Returns the shard keys that the operation selects, or null if it names none. */
+    public static @Nullable ShardKeySelector shardKeys(Update update) {
+        return switch (update) {
+            case Update.Keyed keyed -> keyed.selector();
+            case Update.IfVersion conditional -> shardKeys(conditional.update());
+            default -> null;
+        };
+    }
+
+    /** Returns the operation's shard key, or null unless it lists exactly one. */
+    public static @Nullable ShardKey onlyShardKey(Update update) {
+        return shardKeys(update) instanceof ShardKeySelector.Keys(List<ShardKey> keys) && keys.size() == 1
+                ? keys.getFirst()
+                : null;
+    }
+
+    /**
+     * Checks that an operation names shard keys if and only if the collection has them.
+     *
+     * @throws ModelException with {@code BAD_REQUEST}
+     */
+    public static void checkSharding(Update update, CollectionSchema schema) {
+        boolean hasKeys = shardKeys(update) != null;
+        if (schema.sharding() == Sharding.BY_KEY && !hasKeys) {
+            throw ModelException.badRequest(
+                    "Shard key not specified: the collection has custom sharding; give every write a shard key");
+        }
+        if (schema.sharding() == Sharding.BY_ID && (hasKeys || update instanceof Update.KeyChange)) {
+            throw ModelException.badRequest("the collection is sharded by point id and has no shard keys; omit the key,"
+                    + " or create a collection with sharding_method custom");
+        }
     }
 
     /** Returns the filter that selects the operation's points, or null if it lists them. */
     public static @Nullable Filter filter(Update update) {
-        return update instanceof Update.Selecting selecting && selecting.selector() instanceof Selector.Where where
+        return unkeyed(update) instanceof Update.Selecting selecting && selecting.selector() instanceof Selector.Where where
                 ? where.filter()
                 : null;
     }
 
     /** Returns the points of an upsert or vector update; empty for other operations. */
     public static List<Point> points(Update update) {
-        return switch (unconditional(update)) {
+        return switch (unwrapped(update)) {
             case Update.Upsert upsert -> upsert.points();
             case Update.UpdateVectors vectors -> vectors.points();
             default -> List.of();
@@ -46,7 +100,7 @@ public final class Updates {
 
     /** Returns the ids that the operation lists, in order; empty if it selects by filter. */
     public static List<PointId> ids(Update update) {
-        return unconditional(update) instanceof Update.Selecting selecting
+        return unwrapped(update) instanceof Update.Selecting selecting
                         && selecting.selector() instanceof Selector.Ids listed
                 ? listed.ids()
                 : points(update).stream().map(Point::id).toList();
@@ -62,6 +116,8 @@ public final class Updates {
             case Update.Selecting selecting -> selecting.selector(Selector.ids(pick(ids(update), positions)));
             case Update.IfVersion conditional ->
                 subset(conditional.update(), positions).ifVersion(conditional.version());
+            case Update.Keyed keyed -> subset(keyed.update(), positions).shardKey(keyed.selector());
+            case Update.KeyChange change -> change;
         };
     }
 
@@ -75,7 +131,7 @@ public final class Updates {
      * @throws ModelException if a vector does not fit the schema
      */
     public static void checkVectors(Update update, CollectionSchema schema) {
-        if (unconditional(update) instanceof Update.DeleteVectors delete) {
+        if (unwrapped(update) instanceof Update.DeleteVectors delete) {
             delete.names().forEach(schema::column);
         }
         for (Point point : points(update)) {
@@ -112,7 +168,7 @@ public final class Updates {
      * @throws ModelException like {@link #storedForm}
      */
     public static void checkPayloads(Update update) {
-        switch (unconditional(update)) {
+        switch (unwrapped(update)) {
             case Update.SetPayload set -> storedForm("a selected point", set.payload());
             case Update.OverwritePayload overwrite -> storedForm("a selected point", overwrite.payload());
             default -> points(update).forEach(Updates::checkPayload);

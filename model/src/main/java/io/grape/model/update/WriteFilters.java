@@ -51,7 +51,7 @@ public final class WriteFilters {
      *     schema, so that an earlier attempt of the same write may have passed
      */
     public static void check(Update update, CollectionSchema schema, @Nullable Analyzer analyzer) {
-        Filter filter = switch (Updates.unconditional(update)) {
+        Filter filter = switch (Updates.unwrapped(update)) {
             case Update.Upsert upsert -> upsert.condition();
             case Update.UpdateVectors vectors -> vectors.condition();
             default -> Updates.filter(update);

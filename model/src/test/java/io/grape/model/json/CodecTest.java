@@ -373,7 +373,7 @@ class CodecTest {
     filter | {must: {has_id: ['42']}} | MALFORMED_REQUEST | a point id
     filter | {must: {has_id: [-1]}} | MALFORMED_REQUEST | a point id
     update | {delete: {}} | MALFORMED_REQUEST | points, filter
-    update | {delete: {points: [1], shard_key: 'x'}} | BAD_REQUEST | shard_key is not supported
+    update | {delete: {points: [1], shard_key: []}} | BAD_REQUEST | list of shard keys is empty
     update | {delete: {filter: {}, if_version: 1}} | BAD_REQUEST | exactly one point
     update | {upsert: {batch: {ids: [1], vectors: []}}} | VALIDATION_FAILED | 0 elements for 1 ids
     query | {limit: 0} | VALIDATION_FAILED | limit is 0
@@ -395,7 +395,7 @@ class CodecTest {
     schema | {vectors: {a: {size: 1, distance: 'Dot'}}, sparse_vectors: {a: {}}} | BAD_REQUEST | twice
     schema | {sparse_vectors: {'a/b': {}}} | VALIDATION_FAILED | "a/b"
     schema | {payload_schema: {a: {type: 'text', tokenizer: 'multilingual', analysis_version: 1}}} | VALIDATION_FAILED | analysis_version
-    schema | {sharding_method: 'custom'} | BAD_REQUEST | sharding_method
+    schema | {sharding_method: 'other'} | MALFORMED_REQUEST | sharding_method
     schema | {strict_mode_config: {enabled: true}} | BAD_REQUEST | strict mode
     """)
     void rejectsWithCodeAndReason(String kind, String body, ErrorCode code, String reason) {

@@ -7,13 +7,19 @@ import io.grape.platform.HotPath;
  *
  * @param id non-negative identifier, which is never reused after the column is dropped
  * @param kind shape of the values
- * @param dimension components per vector, from 1 to {@value #MAX_DIMENSION}; 0 for a sparse column
+ * @param dimension components per vector, from 1 to {@value #MAX_DIMENSION}; 0 for a sparse or opaque column
  * @param metric similarity function
  * @param datatype storage format of the components
  */
 public record Column(int id, Kind kind, int dimension, Metric metric, Datatype datatype) {
     /** Maximum number of components of a dense vector. */
     public static final int MAX_DIMENSION = 65_536;
+
+    /** In a collection with shard keys, holds the key and the application's id of every point. */
+    public static final Column KEYED_ID = new Column(0x8000, Kind.OPAQUE, 0, Metric.DOT, Datatype.UINT8);
+
+    /** In a collection with shard keys, holds the key of every key record. Named vectors have lower ids. */
+    public static final Column SHARD_KEY = new Column(0x8001, Kind.OPAQUE, 0, Metric.DOT, Datatype.UINT8);
 
     /** The shape of a column's values. The ordinals are part of the file format. */
     public enum Kind {
@@ -22,14 +28,16 @@ public record Column(int id, Kind kind, int dimension, Metric metric, Datatype d
         /** Pairs of an index and a weight, compared by dot product. */
         SPARSE,
         /** One or more vectors, compared by MaxSim. */
-        MULTI
+        MULTI,
+        /** Bytes that are stored with the row and cannot be searched. */
+        OPAQUE
     }
 
     public Column {
         if (id < 0) {
             throw new VectorsException(Reason.INVALID_SHAPE, "column id must not be negative, but was " + id);
         }
-        if (kind != Kind.SPARSE && (dimension < 1 || dimension > MAX_DIMENSION)) {
+        if (kind != Kind.SPARSE && kind != Kind.OPAQUE && (dimension < 1 || dimension > MAX_DIMENSION)) {
             throw new VectorsException(
                     Reason.INVALID_SHAPE,
                     "dimension must be between 1 and " + MAX_DIMENSION + ", but was " + dimension);

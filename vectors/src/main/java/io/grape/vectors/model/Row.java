@@ -184,6 +184,19 @@ public final class Row {
         return seal(column.id(), indices.length * SPARSE_ENTRY_BYTES);
     }
 
+    /** Sets the value of an opaque column. */
+    public Row putOpaque(Column column, byte[] value) {
+        int start = reserve(value.length);
+        System.arraycopy(value, 0, bytes, start, value.length);
+        return seal(column.id(), value.length);
+    }
+
+    /** Returns whether an opaque column has exactly the given value, which must not be empty. */
+    public boolean hasOpaque(Column column, byte[] value) {
+        int start = offset(column.id());
+        return Arrays.equals(bytes, start, start + length(column.id()), value, 0, value.length);
+    }
+
     /** Converts float32 input in place to the stored form of the column. */
     @HotPath
     private void convert(Column column, int start) {

@@ -11,6 +11,7 @@ import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.Sharding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public final class CatalogClient {
     public CollectionBinding bind(String name) {
         CollectionBinding binding = bindings.get(name);
         if (binding == null) {
-            binding = new CollectionBinding(this, name, get(name));
+            binding = new CollectionBinding(this, name, findKeyed(name).orElseGet(() -> get(name)));
             if (bindings.size() >= MAX_BINDINGS) {
                 bindings.clear();
             }
@@ -57,6 +58,18 @@ public final class CatalogClient {
     public Optional<CollectionInfo> find(String name) {
         return awaitPropagation(name).collections().stream()
                 .filter(info -> info.definition().names().contains(name))
+                .findAny();
+    }
+
+    /**
+     * Looks up a collection with custom sharding in the metadata group alone, because a request under a key must not depend
+     * on other data groups. The counts are 0, and a catalog change that has not returned yet may already show.
+     */
+    Optional<CollectionInfo> findKeyed(String name) {
+        ClientRequest request = router.request().listCollections(name).toGroup(RequestRouter.METADATA_GROUP);
+        return router.await(request, ReplyDecoder::collections).collections().stream()
+                .filter(info -> info.definition().names().contains(name))
+                .filter(info -> info.schema().sharding() == Sharding.BY_KEY)
                 .findAny();
     }
 

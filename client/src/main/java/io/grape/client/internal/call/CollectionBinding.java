@@ -2,13 +2,16 @@ package io.grape.client.internal.call;
 
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.routing.WriteCall;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Names;
+import io.grape.model.schema.Sharding;
 import io.grape.model.stage.Stage;
 import io.grape.model.update.Update;
 import java.util.List;
@@ -57,6 +60,23 @@ public final class CollectionBinding {
     /** Looks the collection up again. Blocks. */
     public CollectionInfo refresh() {
         return remember(name == null ? catalog.refresh(cached) : catalog.get(name));
+    }
+
+    /** Like {@link #refresh}, but needs no data group and gives no counts if the collection has shard keys. */
+    private CollectionInfo refreshDefinition() {
+        CollectionInfo old = cached;
+        if (old.schema().sharding() == Sharding.BY_ID) {
+            return refresh();
+        }
+        return catalog.findKeyed(name == null ? old.name() : name)
+                .filter(found -> name != null || found.id() == old.id())
+                .map(this::remember)
+                .orElseGet(this::refresh);
+    }
+
+    /** Returns a binding that stays with the collection that this one refers to now. May block. */
+    public CollectionBinding fixed() {
+        return name == null ? this : new CollectionBinding(catalog, null, refreshDefinition());
     }
 
     public CollectionInfo remember(CollectionInfo collection) {
@@ -119,8 +139,24 @@ public final class CollectionBinding {
     /** Starts an update. Invalid operations throw directly, except on the polling thread. */
     public CompletableFuture<WriteResult> update(RequestRouter router, List<Update> operations) {
         UpdateAttempts attempts = new UpdateAttempts(router, operations);
-        attempts.start(cached);
+        if (KeyedWrites.hasFallback(operations)) {
+            attempts.restartInBackground(() -> cached);
+        } else {
+            attempts.start(cached, operations);
+        }
         return attempts.result;
+    }
+
+    private boolean hasShardKey(RequestRouter router, ShardKey key) {
+        try {
+            FutureReply.await(update(router, List.of(Update.upsert().shardKey(key))));
+            return true;
+        } catch (GrapeException failure) {
+            if (failure.code() != ErrorCode.UNKNOWN_SHARD_KEY) {
+                throw failure;
+            }
+            return false;
+        }
     }
 
     private boolean mayHaveMoved(GrapeException failure) {
@@ -130,12 +166,12 @@ public final class CollectionBinding {
 
     /** Returns the collection for another attempt, or throws if there is no reason or no time for one. */
     private CollectionInfo retarget(CollectionInfo used, GrapeException failure, long deadlineNs) {
-        CollectionInfo current = refresh();
+        CollectionInfo current = refreshDefinition();
         if (System.nanoTime() - deadlineNs >= 0) {
             throw failure;
         }
         if (current.id() == used.id()) {
-            if (failure.code() != ErrorCode.STALE_CATALOG) {
+            if (failure.code() != ErrorCode.STALE_CATALOG && current.schema().sharding() == Sharding.BY_ID) {
                 throw failure;
             }
             // The replica has yet to learn the name, or the alias was switched back.
@@ -161,11 +197,11 @@ public final class CollectionBinding {
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // The dependent stages only forward outcomes.
-        void start(CollectionInfo used) {
+        void start(CollectionInfo used, List<Update> resolved) {
             CompletableFuture<WriteResult> attempt;
             try {
                 attempt = new WriteCall(router, nameHash, result::isDone)
-                        .start(UpdateWrite.of(used, operations, router.table()));
+                        .start(UpdateWrite.of(used, resolved, router.table()));
             } catch (ModelException invalid) {
                 if (!SCHEMA_ERRORS.contains(invalid.code())) {
                     throw invalid;
@@ -173,7 +209,7 @@ public final class CollectionBinding {
                 if (router.core().isPollingThread()) {
                     restartInBackground(() -> withNewSchema(used, invalid));
                 } else {
-                    start(withNewSchema(used, invalid));
+                    start(withNewSchema(used, invalid), resolved);
                 }
                 return;
             }
@@ -189,8 +225,9 @@ public final class CollectionBinding {
         }
 
         private CollectionInfo withNewSchema(CollectionInfo used, ModelException invalid) {
-            CollectionInfo current = refresh();
-            if (current.schema().columns().equals(used.schema().columns())) {
+            CollectionInfo current = refreshDefinition();
+            if (current.schema().columns().equals(used.schema().columns())
+                    && current.schema().sharding() == used.schema().sharding()) {
                 throw invalid;
             }
             return current;
@@ -202,7 +239,7 @@ public final class CollectionBinding {
                 try {
                     CollectionInfo current = lookup.get();
                     if (!result.isDone()) {
-                        start(current);
+                        start(current, KeyedWrites.resolveFallbacks(operations, key -> hasShardKey(router, key)));
                     }
                 } catch (RuntimeException failure) {
                     result.completeExceptionally(failure);

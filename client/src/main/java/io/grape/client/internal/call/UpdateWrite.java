@@ -57,6 +57,7 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
     /** Returns a write to all shards, or throws {@link GrapeException} if an operation does not fit the schema. */
     public static UpdateWrite of(CollectionInfo collection, List<Update> operations, ShardTable table) {
         for (Update operation : operations) {
+            Updates.checkSharding(operation, collection.schema());
             Updates.checkVectors(operation, collection.schema());
             WriteVectors.check(operation, collection.schema());
             WriteFilters.check(operation, collection.schema(), null);
@@ -94,12 +95,12 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
 
     /** Returns whether the points are certain to be in one group, and not only by the chance of their hashes. */
     private boolean sharesOneGroup(Splitter splitter) {
-        return splitter.hasOneGroup() || concernsOnePoint();
+        return splitter.hasOneGroup() || hasOneRoutingKey();
     }
 
-    private boolean concernsOnePoint() {
-        Stream<PointId> ids = operations.stream().flatMap(operation -> Updates.ids(operation).stream());
-        return operations.stream().allMatch(operation -> Updates.filter(operation) == null)
+    private boolean hasOneRoutingKey() {
+        Stream<PointId> ids = operations.stream().flatMap(operation -> KeyedWrites.routingIds(operation).stream());
+        return operations.stream().noneMatch(UpdateWrite::concernsAllShards)
                 && ids.distinct().limit(2).count() <= 1;
     }
 
@@ -117,10 +118,14 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         return draft.operations.isEmpty() ? List.of() : List.of(encode(group, draft, splitter));
     }
 
+    private static boolean concernsAllShards(Update operation) {
+        return Updates.filter(operation) != null && Updates.shardKeys(operation) == null;
+    }
+
     private List<Splitter.Slice> owners(Update operation, Splitter splitter) {
-        return Updates.filter(operation) == null
-                ? splitter.byOwner(collection.id(), Updates.ids(operation))
-                : splitter.byShard(scope);
+        return concernsAllShards(operation)
+                ? splitter.byShard(scope)
+                : splitter.byOwner(collection.id(), KeyedWrites.routingIds(operation));
     }
 
     private List<Part> inParts(Splitter splitter) {
@@ -148,7 +153,7 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
             IntUnaryOperator bytesAt = points.isEmpty()
                     ? i -> UpdateBatches.maxSize(ids.get(i))
                     : i -> UpdateBatches.maxSize(points.get(i));
-            slices = splitter.byPoint(collection.id(), ids, bytesAt, Integer.MAX_VALUE);
+            slices = splitter.byPoint(collection.id(), KeyedWrites.routingIds(operation), bytesAt, Integer.MAX_VALUE);
         } else {
             slices = owners(operation, splitter);
         }

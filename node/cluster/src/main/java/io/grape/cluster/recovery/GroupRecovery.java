@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.raft.journal.SalvagedLog;
+import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
@@ -153,6 +154,7 @@ final class GroupRecovery implements AutoCloseable {
                             0,
                             machine().saveForRecovery(shards.save()),
                             id -> scratch.createStore(id, store(id).points().columns(), null));
+            scratch.stores.forEach((id, empty) -> store(id).copyKeyRecordsTo(empty.points()));
             for (long index : indexes) {
                 SalvagedLog.Entry entry = Objects.requireNonNull(history.entry(index));
                 if (isWrite(entry) && stores.containsKey(request.collectionId())) {
@@ -203,7 +205,7 @@ final class GroupRecovery implements AutoCloseable {
         }
         for (Path store : history.storeDirectories("\\d{1,9}")) {
             int id = Integer.parseInt(store.getFileName().toString().replaceFirst("\\D.*", ""));
-            if (id >= metadata.catalog().nextCollectionId()) {
+            if (ShardHash.serialNumber(id) >= metadata.catalog().nextCollectionId()) {
                 report.problem("the points in " + store + " are lost, because no schema of their collection remains");
             }
         }

@@ -3,7 +3,9 @@ package io.grape.cluster.recovery;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.model.key.StoredIds;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.filter.KeyedRows;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -74,6 +76,9 @@ final class RecoveredStore {
         try (var salvage = new StoreSalvage(source.directory(), source.manifest())) {
             losses = salvage.forEachPoint(this::put);
         }
+        if (hasShardKeys()) {
+            restoreKeyRecords();
+        }
         points.publish();
         hasUnknownPoints = losses.rows() > 0;
         isUncertain = losses.deletions() > 0 || losses.revisions() > 0;
@@ -88,6 +93,46 @@ final class RecoveredStore {
         if (losses.revisions() > 0) {
             problems.add(losses.revisions() + " payload changes" + where + " are lost, so payloads may be stale");
         }
+    }
+
+    private boolean hasShardKeys() {
+        return points.columns().contains(Column.SHARD_KEY);
+    }
+
+    /** Every point holds its key, so the loss of one key record need not make all of its points unreachable. */
+    private void restoreKeyRecords() {
+        Row scratch = new Row();
+        int rowCount = points.writerView().rowCount();
+        for (int row = 0; row < rowCount; row++) {
+            StoreView view = points.writerView();
+            if (!view.isLive(row) || damagedRows.get(row)) {
+                continue;
+            }
+            long prefix = view.idHigh(row) & StoredIds.PREFIX_MASK;
+            int keyRecord = view.find(prefix, 0);
+            if (keyRecord == StoreView.NO_ROW || damagedRows.get(keyRecord)) {
+                byte[] key = KeyedRows.identity(view, row, scratch).key().toBytes();
+                points.put(scratch.reset(prefix, 0, view.version(row)).putOpaque(Column.SHARD_KEY, key));
+                if (keyRecord != StoreView.NO_ROW) {
+                    damagedRows.clear(keyRecord);
+                }
+            }
+        }
+    }
+
+    /** Prepares an empty store for a replay of writes, which need their shard keys to exist. */
+    void copyKeyRecordsTo(PointStore target) {
+        if (!hasShardKeys()) {
+            return;
+        }
+        StoreView view = points.writerView();
+        Row scratch = new Row();
+        for (int row = 0; row < view.rowCount(); row++) {
+            if (view.isLive(row) && StoredIds.isKeyRecord(view.idHigh(row)) && !damagedRows.get(row)) {
+                target.put(view.read(row, scratch));
+            }
+        }
+        target.publish();
     }
 
     private void put(Row row, Set<Integer> damagedColumns) {
@@ -106,7 +151,7 @@ final class RecoveredStore {
     }
 
     private static byte[] placeholder(Column column) {
-        byte[] value = new byte[column.kind() == Column.Kind.SPARSE ? PLACEHOLDER_VECTOR.length : column.vectorBytes()];
+        byte[] value = new byte[column.dimension() == 0 ? PLACEHOLDER_VECTOR.length : column.vectorBytes()];
         for (int i = 0; i < value.length; i++) {
             value[i] = PLACEHOLDER_VECTOR[i % PLACEHOLDER_VECTOR.length];
         }

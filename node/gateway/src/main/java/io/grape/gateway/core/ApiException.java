@@ -45,6 +45,8 @@ public final class ApiException extends RuntimeException {
                     BATCH_TOO_LARGE,
                     WRITE_TOO_EXPENSIVE,
                     FILTER_TOO_WIDE,
+                    UNKNOWN_SHARD_KEY,
+                    SHARD_KEY_EXISTS,
                     EMPTY_BATCH,
                     MESSAGE_TOO_LARGE,
                     COLLECTION_LIMIT,

@@ -68,6 +68,8 @@ final class NaiveCollection {
 
         private void apply(Update operation, long version) {
             switch (operation) {
+                case Update.Keyed _, Update.KeyChange _ ->
+                    throw new IllegalArgumentException("use one NaiveCollection per shard key");
                 case Update.IfVersion guarded -> {
                     require(
                             !guarded.id().equals(id) || guarded.version() == (point == null ? 0 : version),

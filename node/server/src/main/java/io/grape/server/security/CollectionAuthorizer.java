@@ -12,6 +12,7 @@ import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.AliasAction;
 import io.grape.platform.HotPath;
+import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.group.HostedGroup;
@@ -59,7 +60,7 @@ public final class CollectionAuthorizer {
         CollectionDescriptor collection = catalog.byId(request.collectionId());
         if (collection == null) {
             // Ids are not reused, so the handler can report a dropped one. A later id could exist by the time it runs.
-            return request.collectionId() < catalog.nextCollectionId() ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+            return ShardHash.serialNumber(request.collectionId()) < catalog.nextCollectionId() ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
         }
         return principal.mayAccess(collection.name()) ? ErrorCode.OK : deny(principal, request);
     }

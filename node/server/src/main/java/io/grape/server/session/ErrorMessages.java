@@ -92,6 +92,8 @@ public final class ErrorMessages {
             case MALFORMED_REQUEST -> "the request body cannot be decoded; correct its syntax and field types";
             case VALIDATION_FAILED -> "a value in the request is outside its permitted range; correct it";
             case BAD_REQUEST -> "the request does not fit the collection's schema; change the request or the schema";
+            case UNKNOWN_SHARD_KEY -> "the collection has no such shard key; check the key or create it first";
+            case SHARD_KEY_EXISTS -> "the shard key already exists; use it, or delete it first";
             case UNKNOWN_VECTOR -> "the collection has no vector with this name; check the name or add the vector";
             default -> code.name();
         };

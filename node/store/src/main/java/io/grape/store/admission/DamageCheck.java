@@ -4,8 +4,10 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.key.StoredIds;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
 import io.grape.store.request.DamagedPoints;
@@ -21,6 +23,7 @@ import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -98,7 +101,9 @@ final class DamageCheck {
                         ? Stream.empty()
                         : upsert.points().stream().map(Point::id);
             case Update.UpdateVectors update -> update.points().stream().map(Point::id);
-            case Update.Delete _ -> Stream.empty();
+            case Update.Keyed keyed ->
+                editedIds(keyed.update()).map(new StoredIds(Objects.requireNonNull(Updates.onlyShardKey(keyed)))::of);
+            case Update.Delete _, Update.KeyChange _ -> Stream.empty();
             case Update.Selecting edit ->
                 edit.selector() instanceof Selector.Ids listed ? listed.ids().stream() : Stream.empty();
         };
@@ -120,7 +125,7 @@ final class DamageCheck {
         // Operations that do not fit the schema are rejected here with the error that apply would give.
         CompiledBatch batch = new CompiledBatch(operations, collection.schema(), featureVersion);
         batch.listedIds().forEach(id -> tryOn(id, batch));
-        if (!batch.filters().isEmpty()) {
+        if (!batch.scans().isEmpty()) {
             List<DamagedPointException> points = collection.store().damagedPoints(MAX_FILTERED_POINTS + 1);
             if (points.size() > MAX_FILTERED_POINTS) {
                 throw points.getFirst();
@@ -134,7 +139,7 @@ final class DamageCheck {
         if (row == StoreView.NO_ROW || !damage.contains(row) || isIntact(row)) {
             return;
         }
-        PointDraft draft = new PointDraft(id, view, row, Long.MAX_VALUE, scratch);
+        PointDraft draft = new PointDraft(id, collection.schema().sharding(), view, row, Long.MAX_VALUE, scratch);
         Iterator<CompiledBatch.Step> steps = batch.steps(draft);
         while (steps.hasNext()) {
             long excessBefore = RewriteBudget.excessBytes(draft);

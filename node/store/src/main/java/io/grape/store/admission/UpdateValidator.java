@@ -14,6 +14,7 @@ import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
+import io.grape.model.update.Updates;
 import io.grape.model.update.WriteFilters;
 import io.grape.model.update.WriteVectors;
 import io.grape.store.apply.DataStateMachine;
@@ -73,6 +74,7 @@ public final class UpdateValidator {
         checkFilters(operations, collection.schema());
         // Apply answers a stale name with STALE_CATALOG, and the client then uses the right collection's schema.
         if (collection.matchesName(decoder.nameHash())) {
+            operations.forEach(operation -> Updates.checkSharding(operation, collection.schema()));
             operations.forEach(operation -> WriteVectors.check(operation, collection.schema()));
         }
         DamageCheck.check(operations, collection, state);

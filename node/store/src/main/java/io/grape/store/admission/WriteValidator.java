@@ -5,6 +5,7 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.shards.ShardHash;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.request.Rejections;
@@ -35,6 +36,9 @@ public final class WriteValidator {
         if (request.length() > MessageLimits.MAX_ENTRY_BYTES) {
             return tooLarge(request);
         }
+        if (request.operation().routing() == Operation.Routing.BY_POINT && ShardHash.isByKey(request.collectionId())) {
+            return needsShardKey(request);
+        }
         // There is no maximum count, because an atomic write may fill its entry.
         if (request.operation().routing() == Operation.Routing.BY_POINT && request.pointCount() == 0) {
             return Rejections.invalidBatchSize(
@@ -48,6 +52,13 @@ public final class WriteValidator {
             state.pendingWrites().add(request.length());
         }
         return code;
+    }
+
+    private static ErrorCode needsShardKey(RequestView request) {
+        return request.reject(
+                ErrorCode.BAD_REQUEST,
+                "Shard key not specified: the collection has custom sharding, and bulk and callback writes cannot name a"
+                        + " key; use client.on(collection).withShardKey(key)");
     }
 
     private static ErrorCode tooLarge(RequestView request) {

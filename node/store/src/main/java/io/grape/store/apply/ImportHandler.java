@@ -7,13 +7,20 @@ import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
+import io.grape.model.schema.Sharding;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.filter.KeyedRows;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import io.grape.store.state.WriteHandler;
 import io.grape.store.state.WriteLimits;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -72,6 +79,7 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
     private ErrorCode check(DirectBuffer rows, Collection collection, OwnedShards owned) {
         RowValidator validator = new RowValidator(collection.columns());
         Row row = new Row();
+        Row stored = new Row();
         int count = 0;
         for (int offset = 0; offset < rows.capacity(); offset += row.encodedLength()) {
             if (!row.decode(rows, offset, rows.capacity() - offset)) {
@@ -83,10 +91,30 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
             if (code != ErrorCode.OK) {
                 return code;
             }
+            if (collection.schema().sharding() == Sharding.BY_KEY) {
+                checkCollisions(row, collection.store().writerView(), stored);
+            }
             count++;
         }
         Checks.range("rowCount", decoder.rowCount(), count, count);
         return ErrorCode.OK;
+    }
+
+    /** A restore sends its rows in parallel, so a point may arrive before its key's record. */
+    private static void checkCollisions(Row row, StoreView view, Row scratch) {
+        KeyedId point = row.has(Column.KEYED_ID.id()) ? KeyedRows.identity(row) : null;
+        ShardKey key = point == null ? KeyedRows.key(row) : point.key();
+        int keyRecord = view.find(row.idHigh() & StoredIds.PREFIX_MASK, 0);
+        if (keyRecord != StoreView.NO_ROW
+                && !KeyedRows.holds(view, keyRecord, Column.SHARD_KEY, key.toBytes(), scratch)) {
+            throw KeyedRows.collision("shard key " + key);
+        }
+        int existing = view.find(row.idHigh(), row.idLow());
+        if (point != null
+                && existing != StoreView.NO_ROW
+                && !KeyedRows.holds(view, existing, Column.KEYED_ID, point.toBytes(), scratch)) {
+            throw KeyedRows.collision("point " + point);
+        }
     }
 
     private static void write(DirectBuffer rows, Collection collection, OwnedShards owned, long index) {

@@ -5,6 +5,10 @@ import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
+import io.grape.store.filter.KeyedRows;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Row;
@@ -19,15 +23,20 @@ final class RowValidator {
     private static final double MAX_UNIT_SQUARED_NORM = 1.01;
 
     private final List<Column> columns;
+    private final boolean hasShardKeys;
     private final VectorValidator vectors = new VectorValidator();
 
     RowValidator(List<Column> columns) {
         this.columns = columns;
+        hasShardKeys = columns.contains(Column.KEYED_ID);
     }
 
     /** Throws a {@link ModelException} if the row is invalid. */
     void check(Row row) {
         Checks.range("size of a point in bytes", row.valueBytes(), 0, Row.MAX_VALUE_BYTES);
+        if (hasShardKeys && !hasValidIdentity(row)) {
+            throw invalid(row, "no shard key, or one that does not match its stored id");
+        }
         int knownValues = 0;
         if (row.length(Row.PAYLOAD) > 0) {
             Payloads.checkText(row.payload());
@@ -35,7 +44,12 @@ final class RowValidator {
         }
         for (Column column : columns) {
             if (row.has(column.id())) {
-                if (!(column.kind() == Column.Kind.SPARSE ? isValidSparse(row, column) : isValidDense(row, column))) {
+                boolean isValid = switch (column.kind()) {
+                    case DENSE, MULTI -> isValidDense(row, column);
+                    case SPARSE -> isValidSparse(row, column);
+                    case OPAQUE -> true;
+                };
+                if (!isValid) {
                     throw invalid(
                             row, "a value of " + row.length(column.id()) + " bytes that is not valid for " + column);
                 }
@@ -47,6 +61,22 @@ final class RowValidator {
                     row,
                     "values in columns " + Arrays.toString(row.columnIds()) + ", but the collection has " + columns);
         }
+    }
+
+    private static boolean hasValidIdentity(Row row) {
+        PointId stored = new PointId(row.idHigh(), row.idLow());
+        if (row.has(Column.SHARD_KEY.id())) {
+            ShardKey key = KeyedRows.key(row);
+            return row.columnIds().length == 1
+                    && row.hasOpaque(Column.SHARD_KEY, key.toBytes())
+                    && new StoredIds(key).keyRecord().equals(stored);
+        }
+        if (!row.has(Column.KEYED_ID.id())) {
+            return false;
+        }
+        KeyedId point = KeyedRows.identity(row);
+        return row.hasOpaque(Column.KEYED_ID, point.toBytes())
+                && new StoredIds(point.key()).of(point.id()).equals(stored);
     }
 
     private boolean isValidDense(Row row, Column column) {

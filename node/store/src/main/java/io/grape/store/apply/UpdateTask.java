@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.StoredIds;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.index.PayloadSearcher;
@@ -18,6 +19,7 @@ import io.grape.store.update.CompiledBatch;
 import io.grape.store.update.PointDraft;
 import io.grape.store.update.RewriteBudget;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.util.BitSet;
@@ -60,7 +62,7 @@ final class UpdateTask implements EntryTask {
     private final Row scratch = new Row();
     private final RoaringBitmap candidateRows = new RoaringBitmap();
     private final RoaringBitmap changedRows = new RoaringBitmap();
-    private final Iterator<Filter> filters;
+    private final Iterator<CompiledBatch.Scan> scans;
     private final RewriteBudget budget;
 
     private Phase phase = Phase.DRY_RUN;
@@ -93,7 +95,7 @@ final class UpdateTask implements EntryTask {
         this.outcome = outcome;
         this.trace = trace;
         budget = new RewriteBudget(state.featureVersion());
-        filters = batch.filters().iterator();
+        scans = batch.scans().iterator();
         listedIds = batch.listedIds().iterator();
     }
 
@@ -106,7 +108,7 @@ final class UpdateTask implements EntryTask {
         trace.addRowsRead(view.rowsRead() - rowsBefore);
         trace.pause();
         // The cost of a write by id follows from its size, and a bulk load would fill the log.
-        if (isDone && !batch.filters().isEmpty()) {
+        if (isDone && !batch.scans().isEmpty()) {
             trace.setPlan(() -> PlanText.ofWrite(batch.filters(), usedIndexes, candidateRows.getLongCardinality()));
             trace.finish(error == null ? ErrorCode.OK : error.code());
         }
@@ -114,8 +116,14 @@ final class UpdateTask implements EntryTask {
     }
 
     private boolean advance() {
-        if (filters.hasNext()) {
-            addCandidates(filters.next());
+        if (scans.hasNext()) {
+            CompiledBatch.Scan scan = scans.next();
+            StoredIds key = scan.key();
+            if (key == null) {
+                addCandidates(scan.filter());
+            } else {
+                addFirstPoints(key, scan.maxPoints());
+            }
             return false;
         }
         for (long cost = 0; cost < SLICE_COST && phase != Phase.DONE; cost += STEP_COST) {
@@ -137,6 +145,20 @@ final class UpdateTask implements EntryTask {
             RowSelection selection = searcher.select(filter);
             candidateRows.or(selection.scanCandidates());
             usedIndexes.addAll(selection.indexes());
+        }
+        rows = candidateRows.getIntIterator();
+    }
+
+    /** Replicas number their rows differently, but agree on the order of ids. */
+    private void addFirstPoints(StoredIds key, int maxPoints) {
+        StoreView view = collection.store().writerView();
+        RowCursor cursor = view.ascendingIds(key.keyRecord().high(), 1, WorkMeter.UNLIMITED);
+        for (int count = 0; count < maxPoints; count++) {
+            int row = cursor.next();
+            if (row == StoreView.NO_ROW || !key.contains(view.idHigh(row))) {
+                break;
+            }
+            candidateRows.add(row);
         }
         rows = candidateRows.getIntIterator();
     }
@@ -178,7 +200,7 @@ final class UpdateTask implements EntryTask {
     private void start(PointId id, StoreView view, int row) {
         if (budget.isEnforced() || precedesError(id)) {
             long version = state.shards().versionOf(collection.id(), id.high(), id.low(), index);
-            draft = new PointDraft(id, view, row, version, scratch);
+            draft = new PointDraft(id, collection.schema().sharding(), view, row, version, scratch);
             steps = batch.steps(draft);
         }
     }

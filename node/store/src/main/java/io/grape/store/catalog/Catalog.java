@@ -54,7 +54,7 @@ public final class Catalog<C extends CollectionDescriptor> {
         return revision;
     }
 
-    /** Returns the lowest id that no collection has had. */
+    /** Returns the lowest {@linkplain io.grape.shards.ShardHash#serialNumber serial number} that no collection has had. */
     @HotPath
     public int nextCollectionId() {
         return nextCollectionId;

@@ -10,7 +10,9 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
+import io.grape.shards.ShardHash;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,8 +72,10 @@ public final class CatalogEditor {
                     "cannot create '" + name + "': the cluster has " + base.size() + " collections and the maximum is "
                             + maxCollections + "; drop a collection or raise limits.max-collections");
         }
-        put(new CollectionDefinition(nextCollectionId, name, List.of(), schema.version(1), revision));
-        result = nextCollectionId++;
+        Checks.range("number of collections ever created", nextCollectionId, 0, ShardHash.BY_KEY_FLAG - 1);
+        result = nextCollectionId | (schema.sharding() == Sharding.BY_KEY ? ShardHash.BY_KEY_FLAG : 0);
+        put(new CollectionDefinition(result, name, List.of(), schema.version(1), revision));
+        nextCollectionId++;
     }
 
     /** Drops a collection and its aliases. */
@@ -216,6 +220,7 @@ public final class CatalogEditor {
         }
         return requested.indexes().entrySet().stream()
                         .allMatch(index -> satisfies(actual.indexes().get(index.getKey()), index.getValue()))
+                && actual.sharding() == requested.sharding()
                 && actual.metadata()
                         .properties()
                         .containsAll(requested.metadata().properties())

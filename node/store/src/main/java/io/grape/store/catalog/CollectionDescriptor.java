@@ -44,7 +44,7 @@ public sealed class CollectionDescriptor permits Collection {
         return definition.schema();
     }
 
-    /** Returns the storage columns of all named vectors, by ascending id. */
+    /** Returns the storage columns of all named vectors and of shard keys, by ascending id. */
     public List<Column> columns() {
         return columns;
     }

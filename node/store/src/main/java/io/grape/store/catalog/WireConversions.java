@@ -2,12 +2,14 @@ package io.grape.store.catalog;
 
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Converts schemas to the types of the vectors module, which does not depend on the model. */
 public final class WireConversions {
@@ -37,6 +39,9 @@ public final class WireConversions {
 
     /** Returns the storage columns of a schema. */
     public static List<Column> columns(CollectionSchema schema) {
-        return schema.columns().stream().map(WireConversions::column).toList();
+        Stream<Column> reserved =
+                schema.sharding() == Sharding.BY_KEY ? Stream.of(Column.KEYED_ID, Column.SHARD_KEY) : Stream.empty();
+        return Stream.concat(schema.columns().stream().map(WireConversions::column), reserved)
+                .toList();
     }
 }

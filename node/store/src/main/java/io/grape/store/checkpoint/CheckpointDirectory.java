@@ -2,6 +2,7 @@ package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.shards.ShardHash;
 import io.grape.store.state.StateCodec;
 import io.grape.store.storage.StagingStores;
 import io.grape.vectors.model.Reason;
@@ -469,7 +470,7 @@ public final class CheckpointDirectory {
             for (Path path : stores) {
                 String name = path.getFileName().toString();
                 if (!referenced.contains(name)
-                        && isObsolete(name, id -> id >= lastStagingId && id < nextCollectionId, current.index())) {
+                        && isObsolete(name, id -> id >= lastStagingId && ShardHash.serialNumber(id) < nextCollectionId, current.index())) {
                     files.delete(path);
                 }
             }

@@ -13,8 +13,10 @@ import io.grape.model.filter.GeoCost;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.store.text.TextAnalyzer;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.time.Instant;
@@ -128,7 +130,7 @@ public final class CompiledFilter {
     public boolean test(StoreView view, int row, WorkMeter meter) {
         return run(
                 new Subject(
-                        () -> new PointId(view.idHigh(row), view.idLow(row)),
+                        () -> pointId(view, row),
                         () -> payloads.read(view, row, meter),
                         column -> view.hasVector(row, column)),
                 new SortedArrays(),
@@ -143,18 +145,23 @@ public final class CompiledFilter {
      */
     public boolean test(
             long idHigh, long idLow, Supplier<? extends JsonNode> payload, IntPredicate hasColumn, WorkMeter meter) {
-        return test(idHigh, idLow, payload, hasColumn, new SortedArrays(), meter);
+        return test(() -> new PointId(idHigh, idLow), payload, hasColumn, new SortedArrays(), meter);
     }
 
     /** Tests a point whose payload other filters test too, sharing its sorted arrays with them. */
     public boolean test(
-            long idHigh,
-            long idLow,
+            Supplier<PointId> id,
             Supplier<? extends JsonNode> payload,
             IntPredicate hasColumn,
             SortedArrays arrays,
             WorkMeter meter) {
-        return run(new Subject(() -> new PointId(idHigh, idLow), payload, hasColumn), arrays, meter);
+        return run(new Subject(id, payload, hasColumn), arrays, meter);
+    }
+
+    private PointId pointId(StoreView view, int row) {
+        return schema.sharding() == Sharding.BY_KEY
+                ? KeyedRows.pointId(view, row, new Row())
+                : new PointId(view.idHigh(row), view.idLow(row));
     }
 
     private boolean run(Subject point, SortedArrays arrays, WorkMeter testMeter) {

@@ -78,6 +78,7 @@ final class HitReader {
             case DENSE -> Vector.dense(row.dense(column));
             case SPARSE -> Vector.sparse(row.sparseIndices(column), row.sparseWeights(column));
             case MULTI -> Vector.multi(row.multi(column));
+            case OPAQUE -> throw new IllegalArgumentException(column + " is not a vector");
         };
     }
 

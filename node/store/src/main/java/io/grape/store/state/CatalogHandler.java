@@ -18,6 +18,7 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import io.grape.store.catalog.CatalogCost;
 import io.grape.store.catalog.CatalogEditor;
@@ -83,6 +84,14 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
             Edit edit = decode(request, limits.node().maxDimension(), FeatureVersion.LATEST);
             edit.indexes().forEach(index -> AnalysisVersions.checkIndex(index, state.featureVersion()));
+            if (edit instanceof Create create
+                    && create.schema().sharding() == Sharding.BY_KEY
+                    && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
+                return request.reject(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "custom sharding needs feature version " + FeatureVersion.RELEASE_0_3 + ", but the cluster has "
+                                + state.featureVersion() + "; finish upgrading every node");
+            }
             CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(

@@ -3,18 +3,25 @@ package io.grape.store.update;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.grape.store.filter.CompiledFilter;
+import io.grape.store.filter.KeyedRows;
 import io.grape.store.text.Bm25Embedder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -23,6 +30,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -34,7 +42,10 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * <p>No operation reads one point to change another. Running all steps on one point after another therefore gives the
  * same result as running each operation on all points, but needs only one point in memory and writes it once. Steps
- * can be repeated on a new draft. Not thread-safe.
+ * can be repeated on a new draft.
+ *
+ * <p>Under custom sharding, every operation also has a step on the record of its key, which fails unless the key exists.
+ * Not thread-safe.
  */
 public final class CompiledBatch {
     /** Cost of creating an analyzer, as the number of payload bytes that could be parsed in the same time. */
@@ -60,14 +71,34 @@ public final class CompiledBatch {
      */
     public record Step(int order, Function<PointDraft, Outcome> action) {}
 
+    /**
+     * The stored points that an operation by filter can change.
+     *
+     * @param key the key that they belong to, or null in a collection without keys
+     * @param maxPoints how many of the key's points are considered, in the order of their stored ids
+     */
+    public record Scan(Filter filter, @Nullable StoredIds key, int maxPoints) {}
+
+    /** The operations by filter of one key, or of a collection without keys, by their position in the batch. */
+    private static final class FilterSteps {
+        final NavigableMap<Integer, Step> steps = new TreeMap<>();
+        final NavigableMap<Integer, Filter> selectors = new TreeMap<>();
+        private @Nullable SelectorIndex index;
+
+        List<NavigableSet<Integer>> candidates(PointDraft point) {
+            if (index == null) {
+                index = new SelectorIndex(selectors);
+            }
+            return index.candidates(point);
+        }
+    }
+
     private final CollectionSchema schema;
     private final int featureVersion;
     private final Function<Filter, CompiledFilter> compiler;
     private final Map<PointId, List<Step>> listedSteps = new LinkedHashMap<>();
-    private final NavigableMap<Integer, Step> filterSteps = new TreeMap<>();
-    private final NavigableMap<Integer, Filter> selectors = new TreeMap<>();
-    private final SelectorIndex selectorIndex;
-    private final List<Filter> filters = new ArrayList<>();
+    private final Map<Long, FilterSteps> filterStepsByPrefix = new HashMap<>();
+    private final List<Scan> scans = new ArrayList<>();
     private final IdentityHashMap<ObjectNode, byte[]> storedPayloads = new IdentityHashMap<>();
     private final IdentityHashMap<Vector.Text, Vector> embeddings = new IdentityHashMap<>();
 
@@ -82,20 +113,29 @@ public final class CompiledBatch {
         this.schema = schema;
         compiler = CompiledFilter.compiler(schema, featureVersion);
         for (int order = 0; order < operations.size(); order++) {
-            Updates.checkVectors(operations.get(order), schema);
-            add(order, operations.get(order));
+            Update operation = operations.get(order);
+            Updates.checkSharding(operation, schema);
+            Updates.checkVectors(operation, schema);
+            if (Updates.unkeyed(operation) == Update.KeyChange.SHRINK && operations.size() > 1) {
+                throw ModelException.badRequest("shrinking a shard key must be the only operation; send it alone");
+            }
+            add(order, null, operation);
         }
-        selectorIndex = new SelectorIndex(selectors);
     }
 
-    /** Returns the ids that the operations list, in order of first mention. */
+    /** Returns the stored ids that the operations list, in order of first mention. */
     public Set<PointId> listedIds() {
         return listedSteps.keySet();
     }
 
-    /** Returns filters to look up in the indexes. An unlisted point can change only if its stored form matches one of them. */
+    /** Returns what to look up in the indexes. An unlisted point can change only if one of these finds it. */
+    public List<Scan> scans() {
+        return scans;
+    }
+
+    /** Returns the filters of the {@link #scans}. */
     public List<Filter> filters() {
-        return filters;
+        return scans.stream().map(Scan::filter).toList();
     }
 
     /** Returns the steps to run on a point, in order. Run each before asking for the next, which depends on its result. */
@@ -107,6 +147,7 @@ public final class CompiledBatch {
     private final class StepIterator implements Iterator<Step> {
         private final PointDraft point;
         private final List<Step> listed;
+        private final @Nullable FilterSteps filterSteps;
         private int listedPosition;
         private int lastOrder = -1;
         private @Nullable Step next;
@@ -118,6 +159,7 @@ public final class CompiledBatch {
         StepIterator(PointDraft point) {
             this.point = point;
             listed = listedSteps.getOrDefault(point.id(), List.of());
+            filterSteps = filterStepsOf(point.id());
         }
 
         @Override
@@ -148,14 +190,17 @@ public final class CompiledBatch {
         }
 
         private @Nullable Step filterStepBefore(int limit) {
+            if (filterSteps == null) {
+                return null;
+            }
             // A lookup reads the payload, which must not precede the overwriting of a damaged point.
-            Integer following = filterSteps.higherKey(lastOrder);
+            Integer following = filterSteps.steps.higherKey(lastOrder);
             if (following == null || following >= limit) {
                 return null;
             }
             if (rewrittenBytesAtLookup != point.rewrittenBytes()) {
                 rewrittenBytesAtLookup = point.rewrittenBytes();
-                candidates = selectorIndex.candidates(point);
+                candidates = filterSteps.candidates(point);
             }
             int first = limit;
             for (NavigableSet<Integer> orders : candidates) {
@@ -164,49 +209,107 @@ public final class CompiledBatch {
                     first = Math.min(first, order);
                 }
             }
-            return first < limit ? filterSteps.get(first) : null;
+            return first < limit ? filterSteps.steps.get(first) : null;
         }
     }
 
-    private void add(int order, Update operation) {
+    private @Nullable FilterSteps filterStepsOf(PointId stored) {
+        if (schema.sharding() == Sharding.BY_ID) {
+            return filterStepsByPrefix.get(0L);
+        }
+        return StoredIds.isKeyRecord(stored.high())
+                ? null
+                : filterStepsByPrefix.get(stored.high() & StoredIds.PREFIX_MASK);
+    }
+
+    private void add(int order, @Nullable StoredIds key, Update operation) {
         switch (operation) {
+            case Update.Keyed keyed -> {
+                StoredIds ids = new StoredIds(Objects.requireNonNull(Updates.onlyShardKey(keyed)));
+                addStep(ids.keyRecord(), order, draft -> applyToKeyRecord(draft, ids.key(), keyed.update()));
+                add(order, ids, keyed.update());
+            }
+            case Update.KeyChange change -> {
+                if (change == Update.KeyChange.SHRINK || change == Update.KeyChange.DELETE) {
+                    int maxPoints =
+                            change == Update.KeyChange.SHRINK ? Update.KeyChange.SHRINK_POINTS : Integer.MAX_VALUE;
+                    addScan(order, new Scan(Filter.all(), key, maxPoints), Update.delete(Selector.where(Filter.all())));
+                }
+            }
             case Update.IfVersion conditional -> {
-                addListed(conditional.id(), order, draft -> checkVersion(draft, conditional.version()));
-                add(order, conditional.update());
+                addListed(key, conditional.id(), order, draft -> checkVersion(draft, conditional.version()));
+                add(order, key, conditional.update());
             }
             case Update.Upsert upsert -> {
                 CompiledFilter condition = compiler.apply(upsert.condition());
                 for (Point point : upsert.points()) {
-                    addListed(point.id(), order, draft -> upsert(draft, point, upsert.mode(), condition));
+                    addListed(key, point.id(), order, draft -> upsert(draft, point, upsert.mode(), condition));
                 }
             }
             case Update.UpdateVectors update -> {
                 CompiledFilter condition = compiler.apply(update.condition());
                 for (Point point : update.points()) {
-                    addListed(point.id(), order, draft -> updateVectors(draft, point, condition));
+                    addListed(key, point.id(), order, draft -> updateVectors(draft, point, condition));
                 }
             }
             case Update.Selecting selecting -> {
                 switch (selecting.selector()) {
                     case Selector.Ids(List<PointId> ids) ->
-                        ids.forEach(id -> addListed(id, order, draft -> change(draft, selecting)));
-                    case Selector.Where(Filter filter) -> {
-                        CompiledFilter compiled = compiler.apply(filter);
-                        filters.add(compiled.agreesWithIndexes() ? filter : Filter.all());
-                        selectors.put(order, filter);
-                        filterSteps.put(
-                                order,
-                                new Step(
-                                        order,
-                                        draft -> draft.matches(compiled) ? change(draft, selecting) : Outcome.SKIPPED));
-                    }
+                        ids.forEach(id -> addListed(key, id, order, draft -> change(draft, selecting)));
+                    case Selector.Where(Filter filter) ->
+                        addScan(order, new Scan(filter, key, Integer.MAX_VALUE), selecting);
                 }
             }
         }
     }
 
-    private void addListed(PointId id, int order, Function<PointDraft, Outcome> action) {
+    private void addScan(int order, Scan scan, Update.Selecting operation) {
+        CompiledFilter compiled = compiler.apply(scan.filter());
+        StoredIds key = scan.key();
+        scans.add(compiled.agreesWithIndexes() ? scan : new Scan(Filter.all(), key, scan.maxPoints()));
+        long prefix = key == null ? 0 : key.keyRecord().high();
+        FilterSteps ofKey = filterStepsByPrefix.computeIfAbsent(prefix, _ -> new FilterSteps());
+        ofKey.selectors.put(order, scan.filter());
+        ofKey.steps.put(
+                order, new Step(order, draft -> draft.matches(compiled) ? change(draft, operation) : Outcome.SKIPPED));
+    }
+
+    private void addListed(@Nullable StoredIds key, PointId id, int order, Function<PointDraft, Outcome> action) {
+        if (key == null) {
+            addStep(id, order, action);
+            return;
+        }
+        addStep(key.of(id), order, draft -> {
+            draft.identify(new KeyedId(key.key(), id));
+            return action.apply(draft);
+        });
+    }
+
+    private void addStep(PointId id, int order, Function<PointDraft, Outcome> action) {
         listedSteps.computeIfAbsent(id, _ -> new ArrayList<>(1)).add(new Step(order, action));
+    }
+
+    private static Outcome applyToKeyRecord(PointDraft draft, ShardKey key, Update operation) {
+        if (draft.isRecordOf(key)) {
+            if (operation == Update.KeyChange.CREATE) {
+                throw new GrapeException(
+                        ErrorCode.SHARD_KEY_EXISTS,
+                        "Sharding key " + key + " already exists; use it, or delete it first");
+            }
+            if (operation != Update.KeyChange.DELETE) {
+                return Outcome.SKIPPED;
+            }
+            draft.delete();
+            return Outcome.CHANGED;
+        }
+        if (operation != Update.KeyChange.CREATE && operation != Update.KeyChange.CREATE_IF_ABSENT) {
+            throw KeyedRows.unknownKey(key);
+        }
+        if (draft.exists()) {
+            throw KeyedRows.collision("shard key " + key);
+        }
+        draft.createRecordOf(key);
+        return Outcome.CHANGED;
     }
 
     private static Outcome checkVersion(PointDraft draft, long expected) {

@@ -5,11 +5,16 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Updates;
 import io.grape.store.filter.CompiledFilter;
+import io.grape.store.filter.KeyedRows;
 import io.grape.store.filter.PayloadReader;
 import io.grape.store.filter.SortedArrays;
 import io.grape.vectors.model.Column;
@@ -48,6 +53,7 @@ public final class PointDraft {
     }
 
     private final PointId id;
+    private final Sharding sharding;
     private final StoreView view;
     private final int row;
     private final long newVersion;
@@ -55,6 +61,12 @@ public final class PointDraft {
 
     /** Changed vectors by column id; null for one that was removed. */
     private final Map<Integer, @Nullable Vector> vectors = new HashMap<>();
+
+    /** Under custom sharding, the point's key and id once a step has listed it. */
+    private @Nullable KeyedId identity;
+
+    /** The key of a key record that a step has created. */
+    private @Nullable ShardKey createdKey;
 
     private long version;
     private long stepCost;
@@ -69,12 +81,14 @@ public final class PointDraft {
     /**
      * Starts from the stored point.
      *
+     * @param id the stored id
      * @param row the point's live row, or {@link StoreView#NO_ROW}
      * @param newVersion the version that any change gives the point
      * @param scratch buffer for reading and building rows
      */
-    public PointDraft(PointId id, StoreView view, int row, long newVersion, Row scratch) {
+    public PointDraft(PointId id, Sharding sharding, StoreView view, int row, long newVersion, Row scratch) {
         this.id = id;
+        this.sharding = sharding;
         this.view = view;
         this.row = row;
         this.newVersion = newVersion;
@@ -83,9 +97,53 @@ public final class PointDraft {
         version = keepsStoredVectors ? view.version(row) : ABSENT;
     }
 
-    /** Returns the point's id. */
+    /** Returns the point's stored id. */
     public PointId id() {
         return id;
+    }
+
+    PointId applicationId() {
+        if (identity != null) {
+            return identity.id();
+        }
+        return sharding == Sharding.BY_ID ? id : KeyedRows.pointId(view, row, scratch);
+    }
+
+    /** Names the point that the next step means, or throws if a different one has the stored id. */
+    void identify(KeyedId listed) {
+        // An integer id is stored as it is, and the key is compared with its record.
+        if (exists() && listed.id().isUuid()) {
+            boolean isSame = identity != null
+                    ? identity.equals(listed)
+                    : KeyedRows.holds(view, row, Column.KEYED_ID, listed.toBytes(), scratch);
+            if (!isSame) {
+                throw KeyedRows.collision("point " + listed);
+            }
+        }
+        identity = listed;
+    }
+
+    /** Returns whether this draft of a key record exists and belongs to the key. */
+    boolean isRecordOf(ShardKey key) {
+        if (!exists()) {
+            return false;
+        }
+        return createdKey != null
+                ? createdKey.equals(key)
+                : KeyedRows.holds(view, row, Column.SHARD_KEY, key.toBytes(), scratch);
+    }
+
+    void createRecordOf(ShardKey key) {
+        createdKey = key;
+        setPayload(new byte[0]);
+    }
+
+    /** Returns what a row must hold about its key, unless it keeps the stored value or has none. */
+    private byte[] newIdentity() {
+        if (createdKey != null) {
+            return createdKey.toBytes();
+        }
+        return identity == null || keepsStoredVectors ? new byte[0] : identity.toBytes();
     }
 
     /** Returns the stored row from which the draft started. */
@@ -126,7 +184,7 @@ public final class PointDraft {
     boolean matches(CompiledFilter filter) {
         return exists()
                 && filter.test(
-                        id.high(), id.low(), this::payload, this::hasVector, sortedArrays, cost -> stepCost += cost);
+                        this::applicationId, this::payload, this::hasVector, sortedArrays, cost -> stepCost += cost);
     }
 
     /** Removes the point with all its values. Setting a value creates it again. */
@@ -206,7 +264,7 @@ public final class PointDraft {
 
     /** Returns the estimated storage that every row needs, whichever values it has. */
     public static long fixedRowBytes(CollectionSchema schema) {
-        long bytes = METADATA_BYTES;
+        long bytes = METADATA_BYTES + (schema.sharding() == Sharding.BY_KEY ? COLUMN_OVERHEAD_BYTES : 0L);
         for (VectorColumn column : schema.columns()) {
             boolean isDense = column.spec().kind() == VectorSpec.Kind.DENSE;
             bytes += COLUMN_OVERHEAD_BYTES + (isDense ? (long) column.spec().dimension() * Float.BYTES : 0);
@@ -225,7 +283,7 @@ public final class PointDraft {
             return 0;
         }
         long denseBytes = 0;
-        long variableBytes = payloadBytes().length;
+        long variableBytes = (long) payloadBytes().length + newIdentity().length;
         for (Column column : view.columns()) {
             if (hasVector(column.id()) && column.kind() == Column.Kind.DENSE) {
                 denseBytes += column.vectorBytes();
@@ -281,11 +339,17 @@ public final class PointDraft {
                 }
             }
         }
+        if (sharding == Sharding.BY_KEY && !keepsStoredVectors) {
+            scratch.putOpaque(createdKey != null ? Column.SHARD_KEY : Column.KEYED_ID, newIdentity());
+        }
         return scratch.putPayload(payload);
     }
 
     @Override
     public String toString() {
-        return "point " + id;
+        if (sharding == Sharding.BY_ID || StoredIds.isKeyRecord(id.high())) {
+            return "point " + id;
+        }
+        return "point " + (identity != null ? identity : KeyedRows.identity(view, row, scratch));
     }
 }

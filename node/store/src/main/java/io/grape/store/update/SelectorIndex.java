@@ -66,7 +66,7 @@ final class SelectorIndex {
             return List.of(all);
         }
         List<NavigableSet<Integer>> found = new ArrayList<>(List.of(withoutTerm));
-        lookUp(idTerm(point.id()), found);
+        lookUp(idTerm(point.applicationId()), found);
         for (int pathIndex = 0; pathIndex < paths.size(); pathIndex++) {
             List<JsonNode> values = paths.get(pathIndex).values(point.payload());
             if (FieldValues.any(values, value -> value.size() > MAX_ARRAY_LENGTH)) {

@@ -1,0 +1,61 @@
+package io.grape.client.internal.call;
+
+import io.grape.model.PointId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
+import io.grape.model.key.StoredIds;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reduces the shard key selectors of a write to one key per operation, which is what a group accepts. Stateless. */
+public final class KeyedWrites {
+    private KeyedWrites() {}
+
+    /** Repeats each operation under each key that it lists. An operation without a selector gets the default, if any. */
+    public static List<Update> perKey(List<? extends Update> operations, @Nullable ShardKeySelector defaultKeys) {
+        List<Update> result = new ArrayList<>(operations.size());
+        for (Update given : operations) {
+            Update operation =
+                    Updates.shardKeys(given) == null && defaultKeys != null ? given.shardKey(defaultKeys) : given;
+            if (Updates.shardKeys(operation) instanceof ShardKeySelector.Keys listed) {
+                listed.keys().forEach(key -> result.add(Updates.unkeyed(operation).shardKey(key)));
+            } else {
+                result.add(operation);
+            }
+        }
+        return result;
+    }
+
+    static boolean hasFallback(List<Update> operations) {
+        return operations.stream().map(Updates::shardKeys).anyMatch(ShardKeySelector.WithFallback.class::isInstance);
+    }
+
+    /** Chooses between each target and its fallback. A target is looked up once, so that its operations stay together. */
+    static List<Update> resolveFallbacks(List<Update> operations, Predicate<ShardKey> exists) {
+        Map<ShardKey, Boolean> known = new HashMap<>();
+        List<Update> result = new ArrayList<>(operations.size());
+        for (Update operation : operations) {
+            if (Updates.shardKeys(operation) instanceof ShardKeySelector.WithFallback keys) {
+                boolean hasTarget = known.computeIfAbsent(keys.target(), exists::test);
+                result.add(Updates.unkeyed(operation).shardKey(hasTarget ? keys.target() : keys.fallback()));
+            } else {
+                result.add(operation);
+            }
+        }
+        return result;
+    }
+
+    /** Returns an id that selects the shard of each listed point. An operation under a key always has at least one. */
+    static List<PointId> routingIds(Update operation) {
+        List<PointId> ids = Updates.ids(operation);
+        ShardKey key = Updates.onlyShardKey(operation);
+        return key == null ? ids : Collections.nCopies(Math.max(1, ids.size()), new StoredIds(key).keyRecord());
+    }
+}
