@@ -21,6 +21,7 @@ import io.grape.shards.ShardTableCodec;
 import io.grape.shards.table.InitialShardTable;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -182,6 +183,13 @@ public final class ReplyFrames {
     }
 
     public static synchronized byte[] collections(long sessionId, long correlationId, Map<Integer, String> names) {
+        List<CollectionDefinition> definitions = new ArrayList<>();
+        names.forEach((id, name) -> definitions.add(CollectionDefinition.of(id, name, 2, Metric.COSINE)));
+        return collections(sessionId, correlationId, definitions);
+    }
+
+    /** Encodes a listing in which every collection has 5 points. */
+    public static synchronized byte[] collections(long sessionId, long correlationId, List<CollectionDefinition> definitions) {
         MutableDirectBuffer buffer = new ExpandableArrayBuffer();
         CollectionsReplyEncoder encoder = new CollectionsReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, HEADER)
@@ -189,12 +197,12 @@ public final class ReplyFrames {
                 .correlationId(correlationId)
                 .groupId(0)
                 .index(43);
-        CollectionsReplyEncoder.CollectionsEncoder entries = encoder.collectionsCount(names.size());
-        names.forEach((id, name) -> entries.next()
-                .collectionId(id)
+        CollectionsReplyEncoder.CollectionsEncoder entries = encoder.collectionsCount(definitions.size());
+        definitions.forEach(definition -> entries.next()
+                .collectionId(definition.id())
                 .points(5)
                 .definition(new String(
-                        CatalogCodec.encodeDefinition(CollectionDefinition.of(id, name, 2, Metric.COSINE)),
+                        CatalogCodec.encodeDefinition(definition),
                         StandardCharsets.UTF_8)));
         return toFrame(buffer, encoder.automaticIndexes("").limit());
     }

@@ -27,10 +27,15 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Sharding;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
+import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import java.time.Duration;
 import java.util.BitSet;
@@ -241,6 +246,31 @@ class UpdateScenario extends ClientFixture {
     @Test
     void updateThatEveryGroupRejectsMovesToTheNewCollection() {
         assertThat(collectionsUpdatedDuringSwitch(1)).containsExactly(8, 8);
+    }
+
+    @Test
+    void openingByNameAndWritingUnderAKeyNeedNoOtherDataGroup() {
+        var definition = new CollectionDefinition(
+                ShardHash.BY_KEY_FLAG | 7, "tenants", List.of(), WORDS.schema().sharding(Sharding.BY_KEY), 1);
+        ShardKey key = ShardKey.of("acme");
+        int shard = TABLE.shardOf(definition.id(), new StoredIds(key).keyRecord().high(), 0);
+        try (GrapeClient client = connect(config -> {})) {
+            cluster.script = (node, request) -> {
+                if (request.templateId() != ListCollectionsDecoder.TEMPLATE_ID) {
+                    accept(node, request);
+                    return;
+                }
+                var list = new ListCollectionsDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
+                if (list.groupId() == 0) {
+                    node.reply(request, ReplyFrames.collections(request.sessionId(), request.correlationId(), List.of(definition)));
+                }
+            };
+            CollectionClient tenants = client.on("tenants");
+            tenants.createShardKey(key);
+            tenants.withShardKey(key).update(INCREMENT_ALL, Update.delete(ids(1, 2, 3, 4, 5)));
+            tenants.deleteShardKey(key);
+        }
+        assertThat(applied).hasSize(4).allSatisfy(part -> assertThat(part.shards().stream()).containsExactly(shard));
     }
 
     @Test

@@ -171,7 +171,7 @@ public final class CollectionBinding {
             throw failure;
         }
         if (current.id() == used.id()) {
-            if (failure.code() != ErrorCode.STALE_CATALOG && current.schema().sharding() == Sharding.BY_ID) {
+            if (failure.code() != ErrorCode.STALE_CATALOG) {
                 throw failure;
             }
             // The replica has yet to learn the name, or the alias was switched back.

@@ -287,10 +287,10 @@ final class GroupRecovery implements AutoCloseable {
             RecoveredStore store = store(collection.id());
             store.forEachId(id -> {
                 if (table.groupOf(table.shardOf(collection.id(), id.high(), id.low())) != groupId()) {
-                    store.points().delete(id.high(), id.low());
                     if (!isExact) {
-                        report.uncertain(collection.name(), id);
+                        report.uncertain(collection.name(), store.nameOf(id));
                     }
+                    store.points().delete(id.high(), id.low());
                 }
             });
             store.finish(collection.name(), !isExact, report);

@@ -209,19 +209,32 @@ final class RecoveredStore {
         damagedRows.stream().forEach(original -> {
             StoreView view = points.writerView();
             PointId id = new PointId(view.idHigh(original), view.idLow(original));
+            String name = nameOf(view, original);
             int row = view.find(id.high(), id.low());
             if (row != StoreView.NO_ROW && hasPlaceholder(view.read(row, scratch))) {
                 points.delete(id.high(), id.low());
-                report.lost(collection, id);
+                report.lost(collection, name);
             } else if (hasRunUpdates && (row == StoreView.NO_ROW || !areAllUncertain)) {
                 // It may have been replaced or deleted because a filter matched the placeholder.
-                report.uncertain(collection, id);
+                report.uncertain(collection, name);
             }
         });
         points.publish();
         if (areAllUncertain) {
-            forEachId(id -> report.uncertain(collection, id));
+            forEachId(id -> report.uncertain(collection, nameOf(id)));
         }
+    }
+
+    /** Returns the id that the application knows a live point by, with its shard key if it has one. */
+    String nameOf(PointId stored) {
+        StoreView view = points.writerView();
+        return nameOf(view, view.find(stored.high(), stored.low()));
+    }
+
+    private String nameOf(StoreView view, int row) {
+        return hasShardKeys()
+                ? KeyedRows.describe(view, row)
+                : new PointId(view.idHigh(row), view.idLow(row)).toString();
     }
 
     /** Visits the live points. The action may delete its point. */

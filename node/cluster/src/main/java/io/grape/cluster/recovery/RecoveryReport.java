@@ -1,6 +1,5 @@
 package io.grape.cluster.recovery;
 
-import io.grape.model.PointId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -27,7 +26,7 @@ final class RecoveryReport implements AutoCloseable {
     }
 
     /** Reports a point that is left out because one of its values is damaged. */
-    void lost(String collection, PointId id) {
+    void lost(String collection, String id) {
         if (++lostPoints <= MAX_NAMED_POINTS) {
             problems.add(
                     "point " + id + " of collection '" + collection + "' is lost: its payload or a vector is damaged");
@@ -36,7 +35,7 @@ final class RecoveryReport implements AutoCloseable {
     }
 
     /** Reports a point that may be stale, or wrongly present or absent. */
-    void uncertain(String collection, PointId id) {
+    void uncertain(String collection, String id) {
         uncertainPoints++;
         write("uncertain", collection + "\t" + id);
     }

@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -8,6 +9,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.model.log.UpdateReader;
+import io.grape.model.schema.Sharding;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.request.Rejections;
@@ -40,6 +42,10 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
+        }
+        // The metadata group has activated the version, and this group is about to follow.
+        if (collection.schema().sharding() == Sharding.BY_KEY && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
+            return ErrorCode.BACK_PRESSURE;
         }
         ErrorCode code = Ownership.check(request, readShards(request), state.shards());
         // After NOT_OWNER the client sends the operations with a new sequence number. That outcome must therefore be

@@ -2,6 +2,7 @@ package io.grape.store.filter;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
@@ -75,6 +76,20 @@ public final class KeyedRows {
     public static GrapeException collision(String subject) {
         return new GrapeException(
                 ErrorCode.BAD_REQUEST, subject + " has the same hash as an existing one; choose another value");
+    }
+
+    /** Returns the id and key of a row for a report on damage, or as much of them as can still be read. */
+    public static String describe(StoreView view, int row) {
+        PointId stored = new PointId(view.idHigh(row), view.idLow(row));
+        if (StoredIds.isKeyRecord(stored.high())) {
+            return stored + " (the record of a shard key)";
+        }
+        try {
+            return identity(view, row, new Row()).toString();
+        } catch (DamagedPointException | ModelException unreadable) {
+            return (StoredIds.isUuid(stored.high()) ? stored + " (stored id)" : Long.toUnsignedString(stored.low()))
+                    + " of an unreadable shard key";
+        }
     }
 
     /** Returns the error for a request under a key that does not exist. */

@@ -3,11 +3,14 @@ package io.grape.store.request;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.model.schema.Sharding;
 import io.grape.store.catalog.Collection;
+import io.grape.store.filter.KeyedRows;
 import io.grape.store.storage.Quarantine;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.StoreView;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,7 +27,7 @@ public final class DamagedPoints {
     public static GrapeException error(Collection collection, DamagedPointException damage) {
         return new GrapeException(
                 ErrorCode.DATA_CORRUPT,
-                "point " + idOf(damage) + " in collection '" + collection.name()
+                "point " + nameOf(collection, damage) + " in collection '" + collection.name()
                         + "' is damaged and has no other replica; " + REMEDY + ". Cause: " + damage.getMessage(),
                 damage);
     }
@@ -38,6 +41,20 @@ public final class DamagedPoints {
     /** Returns the id of the damaged point. */
     public static PointId idOf(DamagedPointException damage) {
         return new PointId(damage.idHigh(), damage.idLow());
+    }
+
+    private static String nameOf(Collection collection, DamagedPointException damage) {
+        if (collection.schema().sharding() == Sharding.BY_ID) {
+            return idOf(damage).toString();
+        }
+        String storedId = idOf(damage) + " (stored id)";
+        try (StoreView view = collection.store().newView()) {
+            int row = view.begin().find(damage.idHigh(), damage.idLow());
+            return row == StoreView.NO_ROW ? storedId : KeyedRows.describe(view, row);
+        } catch (VectorsException unavailable) {
+            // The damage that is being reported matters more than this failure.
+            return storedId;
+        }
     }
 
     /** Names the live points of a replica's collection that are known to be damaged, if there are any. */
@@ -56,7 +73,7 @@ public final class DamagedPoints {
     private static String describe(Collection collection, List<DamagedPointException> points) {
         String ids = points.stream()
                 .limit(MAX_LISTED_POINTS)
-                .map(damage -> idOf(damage).toString())
+                .map(damage -> nameOf(collection, damage))
                 .collect(Collectors.joining(", "));
         return "collection '" + collection.name() + "' has damaged points with ids " + ids
                 + (points.size() > MAX_LISTED_POINTS ? " and more" : "")

@@ -25,6 +25,7 @@ import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.request.Rejections;
 import io.grape.store.text.AnalysisVersions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -87,10 +88,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             if (edit instanceof Create create
                     && create.schema().sharding() == Sharding.BY_KEY
                     && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
-                return request.reject(
-                        ErrorCode.UNSUPPORTED_VERSION,
-                        "custom sharding needs feature version " + FeatureVersion.RELEASE_0_3 + ", but the cluster has "
-                                + state.featureVersion() + "; finish upgrading every node");
+                throw Rejections.inactiveFeature("custom sharding", state.featureVersion());
             }
             CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {

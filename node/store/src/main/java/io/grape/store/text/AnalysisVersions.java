@@ -2,13 +2,13 @@ package io.grape.store.text;
 
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
+import io.grape.store.request.Rejections;
 import java.util.List;
 
 /** Checks, before the log, that the active feature version has the text analysis that a write needs. Stateless. */
@@ -25,7 +25,7 @@ public final class AnalysisVersions {
         boolean isUnicode =
                 index.type() == IndexType.TEXT && index.analysis().version() == TextAnalysis.UNICODE_VERSION;
         if (isUnicode && featureVersion == FeatureVersion.INITIAL) {
-            throw inactive("a new text index", featureVersion);
+            throw Rejections.inactiveFeature("a new text index", featureVersion);
         }
         checkTokenizer(index.analysis(), featureVersion);
     }
@@ -49,15 +49,7 @@ public final class AnalysisVersions {
     private static void checkTokenizer(TextAnalysis analysis, int featureVersion) {
         if (analysis.tokenizer() == TextAnalysis.Tokenizer.MULTILINGUAL
                 && featureVersion < FeatureVersion.RELEASE_0_3) {
-            throw inactive("the multilingual tokenizer", featureVersion);
+            throw Rejections.inactiveFeature("the multilingual tokenizer", featureVersion);
         }
-    }
-
-    private static GrapeException inactive(String subject, int featureVersion) {
-        String text = subject + " requires feature version " + FeatureVersion.RELEASE_0_3 + ", but version "
-                + featureVersion + " is active; ";
-        return featureVersion == FeatureVersion.INITIAL
-                ? new GrapeException(ErrorCode.BACK_PRESSURE, text + "retry once every member has started")
-                : new GrapeException(ErrorCode.UNSUPPORTED_VERSION, text + "upgrade every node");
     }
 }

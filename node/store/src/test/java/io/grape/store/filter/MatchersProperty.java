@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
+import io.grape.model.PointId;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
@@ -91,7 +92,7 @@ class MatchersProperty {
                     a.between(micros.apply(n), micros.apply(n + 1)))) {
                 CompiledFilter compiled = CompiledFilter.compile(filter, CollectionSchema.empty());
                 Predicate<SortedArrays> test =
-                        arrays -> compiled.test(0, 1, () -> payload, _ -> false, arrays, _ -> {});
+                        arrays -> compiled.test(() -> PointId.of(1), () -> payload, _ -> false, arrays, _ -> {});
 
                 assertThat(test.test(shared)).as("seed %d: %s", seed, filter).isEqualTo(test.test(new SortedArrays()));
             }
