@@ -58,6 +58,9 @@ final class GraphQuery implements AutoCloseable {
      */
     static final int MAX_LINKED_COPIES = GraphSearcher.MAX_NEIGHBORS / 2;
 
+    /** If fewer than one in this many unindexed rows match, they are scored individually. */
+    private static final int SPARSE_BACKLOG_DIVISOR = 16;
+
     private static final int WIDENING_FACTOR = 4;
     private static final int BATCH_ROWS = 32;
     private static final int SPECULATIVE_PREFETCH_ROWS = 4;
@@ -183,11 +186,21 @@ final class GraphQuery implements AutoCloseable {
                         || planner.isGraphCheaper(ef * nodesPerMatch, matches, indexedRows, matching.isExact()))
                 && traverse(k, ef, nodesPerMatch, matches, out)) {
             SearchStrategy strategy = collectResults(k, SearchStrategy.POST_FILTER, out);
+            if (matching.isExact() && hasFewUnindexed(matching.rows())) {
+                scanMatches(matching.rows(), indexedRows, planner.hasCodes(), out);
+                return overall(strategy, planner.hasCodes());
+            }
             return overall(strategy, scanUnindexed(effectiveEf, out));
         }
         SearchStrategy scan = planner.scan(matching.rows().getLongCardinality(), k);
         scanMatches(matching.rows(), 0, scan == SearchStrategy.QUANTIZED_SCAN, out);
         return scan;
+    }
+
+    /** A filter may exclude most of the backlog, for example the rows of a shard that is being imported. */
+    private boolean hasFewUnindexed(RoaringBitmap matches) {
+        long backlog = rows.rowCount() - indexedRows;
+        return matches.rangeCardinality(indexedRows, Integer.MAX_VALUE) < backlog / SPARSE_BACKLOG_DIVISOR;
     }
 
     @HotPath

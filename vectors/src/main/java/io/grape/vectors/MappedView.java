@@ -271,16 +271,19 @@ final class MappedView implements StoreView {
     }
 
     @Override
-    public RowCursor ascendingIds(long fromHigh, long fromLow, WorkMeter meter) {
+    public RowCursor ascendingIds(long fromHigh, long fromLow, long lastHigh, WorkMeter meter) {
         requireActive();
         RowCursor all = store.idOrder().cursor(rowCount, fromHigh, fromLow, meter);
         return () -> {
             requireActive();
             int row = all.next();
-            while (row != NO_ROW && !isLive(row)) {
+            while (row != NO_ROW && Long.compareUnsigned(idHigh(row), lastHigh) <= 0) {
+                if (isLive(row)) {
+                    return row;
+                }
                 row = all.next();
             }
-            return row;
+            return NO_ROW;
         };
     }
 

@@ -8,6 +8,7 @@ import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.StoreFiles;
 import java.lang.foreign.ValueLayout;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.IntConsumer;
 
 /**
  * Partitions the rows of a store into lists by point id, typically by shard, so that {@link PointReader#rewindTo} can
@@ -90,10 +91,17 @@ public final class ShardRowIndex {
         heads.setRelease(list, row);
     }
 
-    /** Returns the number of leading rows that have been added to their lists. Must be read before {@link #head}. */
+    /** Returns the number of leading rows that have been added to their lists. Must be read before the lists. */
     @HotPath
-    int coveredRows() {
+    public int coveredRows() {
         return coveredRows;
+    }
+
+    /** Reports the rows of a list, live or not, newest first. The caller must be reading a snapshot of the store. */
+    public void forEachRow(int list, IntConsumer action) {
+        for (int row = head(list); row != END; row = previous(row)) {
+            action.accept(row);
+        }
     }
 
     /** Returns the newest row of a list, or {@link #END} if the list is empty. */

@@ -304,8 +304,10 @@ final class MemoryStore implements CollectionStore {
         }
 
         @Override
-        public RowCursor ascendingIds(long fromHigh, long fromLow, WorkMeter meter) {
-            PrimitiveIterator.OfInt rows = rowsFrom(fromHigh, fromLow).iterator();
+        public RowCursor ascendingIds(long fromHigh, long fromLow, long lastHigh, WorkMeter meter) {
+            PrimitiveIterator.OfInt rows = rowsFrom(fromHigh, fromLow)
+                    .takeWhile(row -> Long.compareUnsigned(idHigh(row), lastHigh) <= 0)
+                    .iterator();
             return () -> rows.hasNext() ? rows.nextInt() : NO_ROW;
         }
 

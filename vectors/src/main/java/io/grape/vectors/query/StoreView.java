@@ -58,7 +58,10 @@ public interface StoreView extends AutoCloseable {
     /** Returns whether a row exists in the snapshot and is neither deleted nor replaced. */
     boolean isLive(int row);
 
-    /** Returns the row that was the n-th to be deleted or replaced, for n from 0 up to {@code rowCount() - size()}. */
+    /**
+     * Returns the row that was the n-th to be deleted or replaced, for n from 0 up to {@code rowCount() - size()} of this
+     * or any later snapshot.
+     */
     int deletedRow(int n);
 
     /** Returns the live row of a point, or {@link #NO_ROW}. */
@@ -98,7 +101,12 @@ public interface StoreView extends AutoCloseable {
     void forEachChangedRow(long afterSequence, IntConsumer action);
 
     /** Returns the live rows whose ids are at least the given one, in ascending unsigned order of id. */
-    RowCursor ascendingIds(long fromHigh, long fromLow, WorkMeter meter);
+    default RowCursor ascendingIds(long fromHigh, long fromLow, WorkMeter meter) {
+        return ascendingIds(fromHigh, fromLow, -1L, meter);
+    }
+
+    /** Like the other overload, but visits no id, live or not, whose high half is above the unsigned {@code lastHigh}. */
+    RowCursor ascendingIds(long fromHigh, long fromLow, long lastHigh, WorkMeter meter);
 
     /**
      * Returns a scorer for a dense column and one query vector, or for a multi-vector column by MaxSim. The caller

@@ -1,5 +1,6 @@
 package io.grape.server.metrics;
 
+import io.grape.store.query.VisiblePoints;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -74,7 +75,7 @@ public final class GroupMetrics {
                 group -> group.status().commitConflicts());
         registrar.labelledGauge(
                 "grape_points", "Live points in the local replica, across all collections.", GROUP, sink -> {
-                    put(sink, group -> group.state().stores().points(), true);
+                    put(sink, VisiblePoints::count, true);
                 });
         registrar.longGauge(
                 "grape_collections",

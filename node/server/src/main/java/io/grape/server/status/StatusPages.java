@@ -8,6 +8,7 @@ import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.load.ShardLoad;
+import io.grape.store.query.VisiblePoints;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.StringWriter;
 import java.util.List;
@@ -140,7 +141,7 @@ public final class StatusPages {
             json.writeNumberProperty("lastIndex", group.status().lastIndex());
             json.writeNumberProperty("commitIndex", group.status().commitIndex());
             json.writeNumberProperty("appliedIndex", group.appliedIndex().getAsLong());
-            json.writeNumberProperty("points", group.state().stores().points());
+            json.writeNumberProperty("points", VisiblePoints.count(group));
             json.writeEndObject();
         }
         json.writeEndArray();

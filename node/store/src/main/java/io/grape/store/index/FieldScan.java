@@ -53,17 +53,16 @@ final class FieldScan {
 
     private FieldScan(IndexView view, IndexedField field, RowSelection selection, RoaringBitmap usable) {
         RoaringBitmap candidates = selection.candidates();
-        boolean useIndex = candidates.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR);
         this.view = view;
         this.field = field;
         this.selection = selection;
-        this.fromIndex = useIndex ? RoaringBitmap.and(candidates, usable) : new RoaringBitmap();
+        this.fromIndex = RoaringBitmap.and(candidates, usable);
         this.fromPayloads = RoaringBitmap.andNot(candidates, fromIndex);
     }
 
     static FieldScan open(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
         IndexedField field = view.field(path);
-        if (field == null) {
+        if (field == null || !selection.candidates().cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)) {
             return new FieldScan(view, definition(view, path), selection, new RoaringBitmap());
         }
         RoaringBitmap recheck = new FieldPostings(view, field.name()).flagged(Flag.RECHECK);
@@ -71,18 +70,19 @@ final class FieldScan {
     }
 
     /** Returns the number of rows with a value of the indexed type, excluding a long backlog of stale rows. */
-    static long countRows(IndexView view, PayloadPath path) throws IOException {
+    static long countRows(IndexView view, PayloadPath path, VisibleRows visible) throws IOException {
         IndexedField field = definition(view, path);
         IndexView source = view.field(path) == null ? view.withoutIndex() : view;
-        RoaringBitmap current = source.currentRows();
+        RoaringBitmap current = visible.retain(source.currentRows());
+        RoaringBitmap stale = visible.retain(source.staleRows());
         long[] count = {0};
         if (!current.isEmpty()) {
             count[0] = RoaringBitmap.andNotCardinality(
                     current, new FieldPostings(source, field.name()).flagged(Flag.MISSING));
         }
-        if (!source.staleRows().cardinalityExceeds(MAX_COUNTED_STALE_ROWS)) {
+        if (!stale.cardinalityExceeds(MAX_COUNTED_STALE_ROWS)) {
             PayloadReader payloads = new PayloadReader().require(path);
-            source.forEachLive(source.staleRows(), row -> {
+            source.forEachLive(stale, row -> {
                 try {
                     count[0] += field.values(payloads.read(view.store(), row, view.meter()))
                                     .isEmpty()

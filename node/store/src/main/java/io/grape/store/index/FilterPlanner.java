@@ -3,6 +3,7 @@ package io.grape.store.index;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.StoredIds;
 import io.grape.store.filter.PathScope;
 import io.grape.vectors.query.StoreView;
 import java.io.IOException;
@@ -19,21 +20,26 @@ final class FilterPlanner {
     private static final int MIN_SELECTIVITY_DIVISOR = 2048;
 
     private final IndexView view;
+    private final VisibleRows visible;
     private final RoaringBitmap allRows;
     private final AutomaticSearcher automatic;
     private final Set<String> usedIndexes = new TreeSet<>();
     private final List<AutomaticSearcher.Unanswered> unanswered = new ArrayList<>();
     private boolean usesAutomatic;
 
-    FilterPlanner(IndexView view, AutomaticSearcher automatic) {
+    FilterPlanner(IndexView view, VisibleRows visible, AutomaticSearcher automatic) {
         this.automatic = automatic;
         this.view = view;
-        this.allRows = view.allRows();
+        this.visible = visible;
+        this.allRows = visible.isEveryRow() ? view.allRows() : visible.rows();
     }
 
-    /** Returns bounds in which every certain row is live. */
+    /** Returns bounds in which every certain row is live, and every live row is visible. */
     Matches plan(Filter filter) throws IOException {
         Matches matches = plan(filter, PathScope.ROOT);
+        if (!visible.isEveryRow()) {
+            return matches.and(Matches.exactly(allRows));
+        }
         return matches.and(usesAutomatic ? view.liveRows().tighten(automatic.liveRows()) : view.liveRows());
     }
 
@@ -45,7 +51,7 @@ final class FilterPlanner {
             case Filter.AtLeast some ->
                 Matches.among(union(some.filters(), scope).possible());
             case Filter.Not not when scope.isRoot() -> plan(not.filter(), scope).complementIn(allRows);
-            case Filter.HasId hasId -> find(hasId.ids());
+            case Filter.HasId hasId -> visible.hasKeys() ? findWithinKeys(hasId.ids()) : find(hasId.ids());
             // An index does not record which element of an array a value belongs to.
             case Filter.Nested nested ->
                 Matches.among(plan(nested.filter(), scope.enter(nested.path())).possible());
@@ -75,7 +81,8 @@ final class FilterPlanner {
                 || filter instanceof Filter.MatchAny)));
         Matches result = Matches.exactly(allRows);
         for (Filter filter : equalityFirst) {
-            if (!result.possible().cardinalityExceeds(view.store().rowCount() / MIN_SELECTIVITY_DIVISOR)) {
+            if (!(filter instanceof Filter.HasId)
+                    && !result.possible().cardinalityExceeds(view.store().rowCount() / MIN_SELECTIVITY_DIVISOR)) {
                 return Matches.among(result.possible());
             }
             result = result.and(plan(filter, scope));
@@ -103,9 +110,20 @@ final class FilterPlanner {
         return Matches.exactly(rows);
     }
 
+    /** Stored ids can collide, so the evaluator must still compare the ids of the rows that are found. */
+    private Matches findWithinKeys(List<PointId> ids) {
+        List<StoredIds> keys = visible.keys();
+        if (keys == null || !allRows.cardinalityExceeds((long) keys.size() * ids.size())) {
+            return Matches.among(allRows);
+        }
+        RoaringBitmap rows = new RoaringBitmap();
+        keys.forEach(key -> rows.or(find(ids.stream().map(key::of).toList()).possible()));
+        return Matches.among(rows);
+    }
+
     private Matches lookUp(Filter.OnField condition, PathScope scope) throws IOException {
         PayloadPath path = scope.resolve(condition.path());
-        if (path == null) {
+        if (path == null || visible.areFew()) {
             return Matches.among(allRows);
         }
         IndexedField field = view.field(path);

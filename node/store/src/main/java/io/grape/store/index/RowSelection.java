@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The live rows of a store view that match a filter. Rows on which the indexes cannot decide are evaluated on demand.
+ * The visible rows of a store view that match a filter. Rows on which the indexes cannot decide are evaluated on demand.
  * Valid until the view ends, and not thread-safe.
  */
 public final class RowSelection implements RowFilter {
@@ -25,12 +25,12 @@ public final class RowSelection implements RowFilter {
 
     private final IndexView view;
     private final Filter filter;
-    private final boolean all;
     private final List<String> indexes;
     private final Consumer<RoaringBitmap> onResolved;
     private RoaringBitmap certain;
     private RoaringBitmap undecided;
     private @Nullable CompiledFilter evaluator;
+    private boolean all;
     private long estimate = -1;
     private LongConsumer onEvaluated = _ -> {};
 
@@ -52,7 +52,6 @@ public final class RowSelection implements RowFilter {
         this.undecided = undecided;
         this.indexes = indexes;
         this.onResolved = onResolved;
-        this.all = filter.isAll();
     }
 
     private RowSelection(RowSelection source, RoaringBitmap rows) {
@@ -63,7 +62,16 @@ public final class RowSelection implements RowFilter {
         this.indexes = source.indexes;
         this.onResolved = _ -> {};
         this.onEvaluated = source.onEvaluated;
-        this.all = false;
+    }
+
+    /** Selects all visible rows. */
+    static RowSelection of(IndexView view, VisibleRows visible) {
+        RoaringBitmap certain = visible.isEveryRow() ? new RoaringBitmap() : visible.rows();
+        RoaringBitmap undecided = visible.isEveryRow() ? view.allRows() : new RoaringBitmap();
+        RowSelection selection = new RowSelection(view, Filter.all(), certain, undecided, List.of(), _ -> {});
+        selection.all = visible.isEveryPoint();
+        selection.estimate = visible.count();
+        return selection;
     }
 
     /** Sets the receiver of the numbers of rows that are evaluated, and returns this selection. */
@@ -72,7 +80,7 @@ public final class RowSelection implements RowFilter {
         return this;
     }
 
-    /** Returns whether there is no filter or restriction, so that every live row is selected. */
+    /** Returns whether there is no filter or restriction, so that every live row but key records is selected. */
     public boolean isAll() {
         return all;
     }
@@ -109,7 +117,7 @@ public final class RowSelection implements RowFilter {
     @Override
     public long estimate() {
         if (estimate < 0) {
-            estimate = all ? view.store().size() : isExact() ? certain.getLongCardinality() : sample();
+            estimate = isExact() ? certain.getLongCardinality() : sample();
         }
         return estimate;
     }

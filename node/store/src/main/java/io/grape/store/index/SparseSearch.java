@@ -45,24 +45,20 @@ final class SparseSearch {
         this.weightFields = SparseField.of(columnId);
     }
 
-    SparseStatistics statistics(int[] indices) throws IOException {
+    SparseStatistics statistics(int[] indices, VisibleRows visible) throws IOException {
         Int2IntHashMap positions = positions(indices);
         long[] frequencies = new long[indices.length];
         long[] points = {0};
-        RoaringBitmap current = view.currentRows();
+        RoaringBitmap current = visible.areFew() ? new RoaringBitmap() : visible.retain(view.currentRows());
         if (!current.isEmpty()) {
             points[0] = RoaringBitmap.andNotCardinality(current, new FieldPostings(view, field).flagged(Flag.MISSING));
+            if (visible.isEveryPoint()) {
+                countCurrent(indices, frequencies);
+            } else {
+                countWithin(current, indices, frequencies);
+            }
         }
-        RoaringBitmap outdated = RoaringBitmap.and(view.indexedRows(), view.staleRows());
-        for (IndexSegment segment : view.segments()) {
-            FixedBitSet docs = segment.liveDocsExcept(outdated);
-            forEachTerm(
-                    segment,
-                    indices,
-                    (position, term, _, _) -> frequencies[position] +=
-                            docs == null ? term.docFreq() : segment.countDocs(term, docs, view.meter()));
-        }
-        view.forEachLive(view.staleRows(), row -> {
+        view.forEachLive(visible.areFew() ? visible.rows() : visible.retain(view.staleRows()), row -> {
             points[0] += read(row).has(column.id()) ? 1 : 0;
             for (int index : stored.sparseIndices(column)) {
                 int position = positions.get(index);
@@ -76,6 +72,28 @@ final class SparseSearch {
                 Arrays.stream(indices)
                         .mapToLong(index -> frequencies[positions.get(index)])
                         .toArray());
+    }
+
+    private void countCurrent(int[] indices, long[] frequencies) throws IOException {
+        RoaringBitmap outdated = RoaringBitmap.and(view.indexedRows(), view.staleRows());
+        for (IndexSegment segment : view.segments()) {
+            FixedBitSet docs = segment.liveDocsExcept(outdated);
+            forEachTerm(
+                    segment,
+                    indices,
+                    (position, term, _, _) -> frequencies[position] +=
+                            docs == null ? term.docFreq() : segment.countDocs(term, docs, view.meter()));
+        }
+    }
+
+    /** Reads only the query's postings, whereas {@link #countCurrent} would look up every row that is left out. */
+    private void countWithin(RoaringBitmap rows, int[] indices, long[] frequencies) throws IOException {
+        for (IndexSegment segment : view.segments()) {
+            forEachTerm(
+                    segment,
+                    indices,
+                    (position, term, _, _) -> frequencies[position] += segment.count(term, rows, view.meter()));
+        }
     }
 
     List<ScoredRow> topK(Vector.Sparse query, int k, RowSelection selection) throws IOException {

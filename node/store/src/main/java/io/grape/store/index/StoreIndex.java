@@ -1,6 +1,8 @@
 package io.grape.store.index;
 
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
+import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
@@ -22,12 +24,14 @@ public final class StoreIndex {
     private final BitmapCache cache;
     private final @Nullable IndexTask task;
     private final @Nullable AutomaticIndexes automatic;
+    private final VisibleRowCache visibleRows;
     private final Object cacheKey = new Object();
 
     StoreIndex(BitmapCache cache, @Nullable IndexTask task, @Nullable AutomaticIndexes automatic) {
         this.cache = cache;
         this.task = task;
         this.automatic = automatic;
+        this.visibleRows = new VisibleRowCache(cache);
     }
 
     /** Sets the schema whose indexes are built; nothing is built before. Does not block. Writer thread only. */
@@ -80,8 +84,29 @@ public final class StoreIndex {
 
     /** Returns a searcher for a view of this index's store. The view must not move while the searcher is in use. */
     public PayloadSearcher searcher(StoreView view, CollectionSchema schema, WorkMeter meter) {
+        return searcher(view, schema, HiddenShards.NONE, meter);
+    }
+
+    /** Like the other overload, but the searcher does not see the rows of hidden shards. */
+    public PayloadSearcher searcher(StoreView view, CollectionSchema schema, HiddenShards hidden, WorkMeter meter) {
+        VisibleRows visible = visibleRows(view, schema, hidden, meter);
         IndexSnapshot snapshot = task == null ? null : task.acquire(view.sequence());
-        return new PayloadSearcher(this, snapshot, new IndexView(view, schema, meter, snapshot, cache));
+        return new PayloadSearcher(this, snapshot, new IndexView(view, schema, meter, snapshot, cache), visible);
+    }
+
+    /** Returns the points that a request without shard keys sees in a view of this index's store. */
+    public VisibleRows visibleRows(StoreView view, CollectionSchema schema, HiddenShards hidden, WorkMeter meter) {
+        return new VisibleRows(view, schema.sharding() == Sharding.BY_KEY, hidden, null, visibleRowCache(), meter);
+    }
+
+    /** Provides the store's rows by shard, so that hiding or showing a shard need not read the ids of the others. */
+    public void setShardIndex(ShardRowIndex index) {
+        visibleRowCache().setShardIndex(index);
+    }
+
+    /** Stores share {@link #NONE}, so it must remember nothing. */
+    private VisibleRowCache visibleRowCache() {
+        return task == null ? new VisibleRowCache(cache) : visibleRows;
     }
 
     /** Returns the approximate number of rows that await indexing, which is 0 only if the indexes are up to date. */

@@ -438,7 +438,7 @@ public final class OwnedShards {
     }
 
     private void publishReadable() {
-        ReadableShards next = ReadableShards.of(shards, shardCount());
+        ReadableShards next = ReadableShards.of(shards, shardCount(), ReadableShards.NONE.hidden());
         if (!next.equals(readableShards)) {
             readableShards = next;
         }

@@ -58,7 +58,9 @@ final class ExportHandler implements ReadHandler {
         try {
             ErrorCode code = ownership.end();
             if (code == ErrorCode.OK) {
-                reply(group.groupId(), index, view, meter);
+                PointId from = new PointId(export.from().high(), export.from().low());
+                RowCursor rows = ownership.visibleRows(collection, view, meter).ascendingIdsWithKeyRecords(from);
+                reply(group.groupId(), index, view, rows, meter);
             }
             return code;
         } finally {
@@ -68,7 +70,7 @@ final class ExportHandler implements ReadHandler {
         }
     }
 
-    private void reply(int groupId, long index, StoreView view, ReadMeter meter) {
+    private void reply(int groupId, long index, StoreView view, RowCursor rows, ReadMeter meter) {
         long ownedBytes = (long) export.pageBytes()
                 * ownership.coverage().count()
                 / context.groups().router().table().shardCount();
@@ -90,6 +92,7 @@ final class ExportHandler implements ReadHandler {
         int end = putRows(
                 new ExportedRowsEncoder().wrapAndApplyHeader(frame, body, new MessageHeaderEncoder()),
                 view,
+                rows,
                 maxBytes,
                 meter);
         if (end > context.maxReplyLength()) {
@@ -100,7 +103,7 @@ final class ExportHandler implements ReadHandler {
     }
 
     /** Adds rows until they reach {@code maxBytes}, and returns the end of the message. */
-    private int putRows(ExportedRowsEncoder page, StoreView view, int maxBytes, ReadMeter meter) {
+    private int putRows(ExportedRowsEncoder page, StoreView view, RowCursor cursor, int maxBytes, ReadMeter meter) {
         PointId until = new PointId(export.until().high(), export.until().low());
         int start = page.limit() + ExportedRowsEncoder.rowsHeaderLength();
         int end = start;
@@ -108,7 +111,6 @@ final class ExportHandler implements ReadHandler {
         int count = 0;
         long digest = 0;
         Row row = new Row();
-        RowCursor cursor = view.ascendingIds(export.from().high(), export.from().low(), meter);
         for (int number = cursor.next(); number != StoreView.NO_ROW; number = cursor.next()) {
             PointId id = new PointId(view.idHigh(number), view.idLow(number));
             if (!until.equals(NO_END) && id.compareTo(until) >= 0) {

@@ -94,7 +94,7 @@ final class QueryHandler implements ReadHandler {
         boolean ownsAllShards = ownership.coverage().count()
                 == context.groups().router().table().shardCount();
         var schema = collection.schema();
-        try (PayloadSearcher searcher = collection.store().payloadIndex().searcher(view, schema, meter)) {
+        try (PayloadSearcher searcher = collection.store().payloadIndex().searcher(view, schema, ownership.hidden(collection), meter)) {
             StageExecutor executor = new StageExecutor(
                     new StageContext(view, schema, searcher, meter, ownsAllShards),
                     context.limits().maxK(),

@@ -47,6 +47,8 @@ final class SearchBatchHandler implements ReadHandler {
 
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
+        // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
+        ownership.begin(group);
         Collection collection = group.data().catalog().byId(request.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
@@ -65,22 +67,22 @@ final class SearchBatchHandler implements ReadHandler {
         }
         long index = group.appliedIndex().getAsLong();
         int queries = length / (collection.dimension() * Float.BYTES);
-        ownership.begin(group);
-        options.parameters().meter(meter);
         StoreView view = views.get(group.groupId(), collection).begin();
         int hits;
         try {
+            code = ownership.end();
+            if (code != ErrorCode.OK) {
+                return code;
+            }
+            options.parameters().meter(meter).filter(ownership.searchFilter(collection, view, meter));
             hits = search(view, collection, message, vectors, queries, meter.trace());
         } finally {
             meter.trace().addRowsRead(view.rowsRead());
             view.end();
         }
-        code = ownership.end();
-        if (code == ErrorCode.OK) {
-            ownership.recordSearches(queries);
-            send(group.groupId(), index, queries, hits);
-        }
-        return code;
+        ownership.recordSearches(queries);
+        send(group.groupId(), index, queries, hits);
+        return ErrorCode.OK;
     }
 
     @Override

@@ -21,7 +21,7 @@ import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
-/** Finds the nearest neighbours of one vector. Allocates only on the first search of a collection. */
+/** Finds the nearest neighbours of one vector. Allocates only on the first search of a collection, or if shards are hidden. */
 final class SearchHandler implements ReadHandler {
 
     private final QueryContext context;
@@ -75,7 +75,7 @@ final class SearchHandler implements ReadHandler {
                     message,
                     vectorOffset,
                     search.k(),
-                    options.parameters().meter(meter));
+                    options.parameters().meter(meter).filter(ownership.searchFilter(collection, view, meter)));
             meter.trace().setSearchPlan(results);
             ownership.recordSearches(1);
             if (request.operation() == Operation.SEARCH) {

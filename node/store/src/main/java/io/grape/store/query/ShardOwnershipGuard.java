@@ -3,9 +3,15 @@ package io.grape.store.query;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardCoverage;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.index.HiddenShards;
+import io.grape.store.index.VisibleRows;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.ownership.ReadableShards;
+import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +35,37 @@ final class ShardOwnershipGuard {
 
     /**
      * Checks that ownership has not changed since {@link #begin}; otherwise the result may include only part of a
-     * shard. Sealed shards are still current, because no other group accepts writes to them until this group releases
-     * them.
+     * shard, or rows that were hidden too late. Call it as soon as the read snapshot has begun. Sealed shards are still
+     * current, because no other group accepts writes to them until this group releases them.
      *
      * @return {@code OK}, or {@code MIGRATING} if the result must be discarded
      */
     @HotPath
+    @SuppressWarnings("ReferenceEquality") // also detects a change that has been undone
     ErrorCode end() {
-        boolean unchanged = version == owned().ownershipVersion() && !OwnedShards.isChanging(version);
+        boolean unchanged = readable == owned().readableShards()
+                && version == owned().ownershipVersion()
+                && !OwnedShards.isChanging(version);
         return unchanged ? ErrorCode.OK : ErrorCode.MIGRATING;
+    }
+
+    /** Returns the shards whose rows the read must not see. */
+    HiddenShards hidden(Collection collection) {
+        return new HiddenShards(collection.id(), owned().shardCount(), readable.hidden());
+    }
+
+    /** Returns the visible rows of a snapshot that began between {@link #begin} and a successful {@link #end}. */
+    VisibleRows visibleRows(Collection collection, StoreView view, WorkMeter meter) {
+        return collection.store().payloadIndex().visibleRows(view, collection.schema(), hidden(collection), meter);
+    }
+
+    /** Returns the filter of a search of the {@link #visibleRows}. Allocates only while a shard is hidden. */
+    @HotPath
+    @Nullable
+    RowFilter searchFilter(Collection collection, StoreView view, WorkMeter meter) {
+        return readable.hidden().isEmpty()
+                ? null
+                : visibleRows(collection, view, meter).searchFilter();
     }
 
     /** Adds completed searches to the group's load counters. */

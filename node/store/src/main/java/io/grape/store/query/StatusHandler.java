@@ -91,11 +91,12 @@ final class StatusHandler implements ReadHandler {
     /** The metadata group stores no points, so it reports the total of the node's data groups. */
     private long points(HostedGroup group) {
         if (group.groupId() != HostedGroups.METADATA) {
-            return sample.points();
+            // Only the sample's count is exactly that of the reported index.
+            return VisiblePoints.areAllRows(group) ? sample.points() : VisiblePoints.count(group);
         }
         long points = 0;
         for (HostedGroup dataGroup : context.groups().dataGroups()) {
-            points += dataGroup.state().stores().points();
+            points += VisiblePoints.count(dataGroup);
         }
         return points;
     }

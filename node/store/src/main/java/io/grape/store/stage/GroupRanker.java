@@ -136,7 +136,7 @@ final class GroupRanker {
     private RowSelection lookUp(Collection<Object> keys) {
         RowSelection rows = context.searcher().select(Grouping.hasAnyKey(path, keys));
         boolean isIndexed =
-                !rows.indexes().isEmpty() && (rows.candidates().getLongCardinality() < view.size() || rows.isExact());
+                !rows.indexes().isEmpty() && (rows.candidates().getLongCardinality() < context.searcher().visible().count() || rows.isExact());
         indexes = isIndexed ? rows.indexes() : List.of();
         return rows;
     }

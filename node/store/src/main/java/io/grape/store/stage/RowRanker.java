@@ -196,13 +196,13 @@ final class RowRanker {
         if (!selection.isAll()) {
             // Walking the ids takes about limit * size / candidates steps, and scanning takes one per candidate.
             long candidates = selection.candidates().getLongCardinality();
-            if (candidates * candidates <= limit * view.size()) {
+            if (candidates * candidates <= limit * context.searcher().visible().count()) {
                 return scan(row -> context.idOf(row).compareTo(from) >= 0 ? NO_SCORE : Double.NaN, limit);
             }
         }
         strategy = "id_order";
         List<Entry> page = new ArrayList<>();
-        RowCursor cursor = view.ascendingIds(from.high(), from.low(), context.meter());
+        RowCursor cursor = context.searcher().visible().ascendingIds(from);
         for (int row = cursor.next(); row != StoreView.NO_ROW && page.size() < limit; row = cursor.next()) {
             countRow();
             if (selection.test(row)) {

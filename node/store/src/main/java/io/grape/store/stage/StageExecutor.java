@@ -52,7 +52,7 @@ public final class StageExecutor {
             case Stage.Count count ->
                 new StageResult.Count(
                         count.filter().isAll()
-                                ? context.view().size()
+                                ? context.searcher().visible().count()
                                 : context.searcher()
                                         .select(count.filter())
                                         .rows()

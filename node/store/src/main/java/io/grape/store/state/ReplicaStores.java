@@ -95,7 +95,7 @@ public final class ReplicaStores {
         return isExporting.getAsBoolean();
     }
 
-    /** Returns the number of live points in all collections. */
+    /** Returns the number of live rows in all collections, including hidden ones and key records. */
     public long points() {
         long points = 0;
         for (Collection collection : collections.all()) {

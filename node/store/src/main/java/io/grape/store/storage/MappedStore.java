@@ -172,6 +172,7 @@ public final class MappedStore implements CollectionStore {
         if (index == null && store.rowCount() >= MIN_ROWS_FOR_SHARD_INDEX) {
             index = new ShardRowIndex(store, shardCount, shardOf);
             shardIndex = index;
+            payloadIndex.setShardIndex(index);
         }
         if (index != null) {
             index.catchUp(maxRows);

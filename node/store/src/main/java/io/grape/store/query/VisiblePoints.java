@@ -1,0 +1,77 @@
+package io.grape.store.query;
+
+import io.grape.model.schema.Sharding;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.Collection;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.index.HiddenShards;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.ownership.ReadableShards;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+
+/**
+ * Counts the points that reads see in a replica, for status reports. Those must not fail, so a replica that is corrupt or
+ * closed reports all of its live rows. Thread-safe.
+ */
+public final class VisiblePoints {
+    private VisiblePoints() {}
+
+    /** Returns the number of points in all collections, without key records and the rows of hidden shards. */
+    public static long count(HostedGroup group) {
+        return group.state().stores().collections().all().stream()
+                .mapToLong(collection -> count(group, collection.id(), WorkMeter.UNLIMITED))
+                .sum();
+    }
+
+    /** Returns the number of points in one collection of a data group, or 0 if it has been dropped. */
+    @SuppressWarnings("ReferenceEquality") // every change creates a new instance
+    static long count(HostedGroup group, int collectionId, WorkMeter meter) {
+        OwnedShards owned = group.data().shards();
+        while (true) {
+            ReadableShards readable = owned.readableShards();
+            Collection collection = group.data().catalog().byId(collectionId);
+            if (collection == null) {
+                return 0;
+            }
+            long points = count(group, collection, readable, meter);
+            if (readable == owned.readableShards()
+                    && collection == group.data().catalog().byId(collectionId)) {
+                return points;
+            }
+        }
+    }
+
+    private static long count(HostedGroup group, Collection collection, ReadableShards readable, WorkMeter meter) {
+        if (areAllRows(collection, readable) || group.isQuarantined()) {
+            return collection.store().size();
+        }
+        var hidden = new HiddenShards(collection.id(), group.data().shards().shardCount(), readable.hidden());
+        try (StoreView view = collection.store().newView()) {
+            return collection
+                    .store()
+                    .payloadIndex()
+                    .visibleRows(view.begin(), collection.schema(), hidden, meter)
+                    .count();
+        } catch (VectorsException failure) {
+            if (failure.reason() != Reason.STORE_CLOSED
+                    && !group.state().quarantine().enterIfCorrupt(failure)) {
+                throw failure;
+            }
+            return collection.store().size();
+        }
+    }
+
+    /** Returns whether every live row of a data group is a visible point. */
+    static boolean areAllRows(HostedGroup group) {
+        DataStateMachine data = group.data();
+        return data.catalog().all().stream()
+                .allMatch(collection -> areAllRows(collection, data.shards().readableShards()));
+    }
+
+    private static boolean areAllRows(Collection collection, ReadableShards readable) {
+        return readable.hidden().isEmpty() && collection.schema().sharding() == Sharding.BY_ID;
+    }
+}
