@@ -75,7 +75,7 @@ public final class GroupMetrics {
                 group -> group.status().commitConflicts());
         registrar.labelledGauge(
                 "grape_points", "Live points in the local replica, across all collections.", GROUP, sink -> {
-                    put(sink, VisiblePoints::count, true);
+                    put(sink, group -> VisiblePoints.count(group.state()), true);
                 });
         registrar.longGauge(
                 "grape_collections",

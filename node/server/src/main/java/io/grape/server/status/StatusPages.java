@@ -141,7 +141,7 @@ public final class StatusPages {
             json.writeNumberProperty("lastIndex", group.status().lastIndex());
             json.writeNumberProperty("commitIndex", group.status().commitIndex());
             json.writeNumberProperty("appliedIndex", group.appliedIndex().getAsLong());
-            json.writeNumberProperty("points", VisiblePoints.count(group));
+            json.writeNumberProperty("points", VisiblePoints.count(group.state()));
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -63,7 +63,7 @@ final class ListCollectionsHandler implements ReadHandler {
             Collection local = stored.byId(collection.id());
             entries.next()
                     .collectionId(collection.id())
-                    .points(local == null ? 0 : VisiblePoints.count(group, local.id(), meter))
+                    .points(local == null ? 0 : VisiblePoints.count(group.data(), local.id(), meter))
                     .unindexedVectors(local == null ? 0 : local.store().unindexedRows())
                     .unindexedPayloads(
                             local == null ? 0 : local.store().payloadIndex().pendingRows())

@@ -92,11 +92,11 @@ final class StatusHandler implements ReadHandler {
     private long points(HostedGroup group) {
         if (group.groupId() != HostedGroups.METADATA) {
             // Only the sample's count is exactly that of the reported index.
-            return VisiblePoints.areAllRows(group) ? sample.points() : VisiblePoints.count(group);
+            return VisiblePoints.areAllRows(group.data()) ? sample.points() : VisiblePoints.count(group.state());
         }
         long points = 0;
         for (HostedGroup dataGroup : context.groups().dataGroups()) {
-            points += VisiblePoints.count(dataGroup);
+            points += VisiblePoints.count(dataGroup.state());
         }
         return points;
     }

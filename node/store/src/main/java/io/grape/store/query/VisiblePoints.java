@@ -3,10 +3,10 @@ package io.grape.store.query;
 import io.grape.model.schema.Sharding;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
-import io.grape.store.group.HostedGroup;
 import io.grape.store.index.HiddenShards;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.ownership.ReadableShards;
+import io.grape.store.state.StateMachine;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.StoreView;
@@ -20,35 +20,38 @@ public final class VisiblePoints {
     private VisiblePoints() {}
 
     /** Returns the number of points in all collections, without key records and the rows of hidden shards. */
-    public static long count(HostedGroup group) {
-        return group.state().stores().collections().all().stream()
-                .mapToLong(collection -> count(group, collection.id(), WorkMeter.UNLIMITED))
+    public static long count(StateMachine state) {
+        if (!(state instanceof DataStateMachine data)) {
+            return 0;
+        }
+        return data.catalog().all().stream()
+                .mapToLong(collection -> count(data, collection.id(), WorkMeter.UNLIMITED))
                 .sum();
     }
 
     /** Returns the number of points in one collection of a data group, or 0 if it has been dropped. */
     @SuppressWarnings("ReferenceEquality") // every change creates a new instance
-    static long count(HostedGroup group, int collectionId, WorkMeter meter) {
-        OwnedShards owned = group.data().shards();
+    static long count(DataStateMachine data, int collectionId, WorkMeter meter) {
+        OwnedShards owned = data.shards();
         while (true) {
             ReadableShards readable = owned.readableShards();
-            Collection collection = group.data().catalog().byId(collectionId);
+            Collection collection = data.catalog().byId(collectionId);
             if (collection == null) {
                 return 0;
             }
-            long points = count(group, collection, readable, meter);
+            long points = count(data, collection, readable, meter);
             if (readable == owned.readableShards()
-                    && collection == group.data().catalog().byId(collectionId)) {
+                    && collection == data.catalog().byId(collectionId)) {
                 return points;
             }
         }
     }
 
-    private static long count(HostedGroup group, Collection collection, ReadableShards readable, WorkMeter meter) {
-        if (areAllRows(collection, readable) || group.isQuarantined()) {
+    private static long count(DataStateMachine data, Collection collection, ReadableShards readable, WorkMeter meter) {
+        if (areAllRows(collection, readable) || data.quarantine().isActive()) {
             return collection.store().size();
         }
-        var hidden = new HiddenShards(collection.id(), group.data().shards().shardCount(), readable.hidden());
+        var hidden = new HiddenShards(collection.id(), data.shards().shardCount(), readable.hidden());
         try (StoreView view = collection.store().newView()) {
             return collection
                     .store()
@@ -57,7 +60,7 @@ public final class VisiblePoints {
                     .count();
         } catch (VectorsException failure) {
             if (failure.reason() != Reason.STORE_CLOSED
-                    && !group.state().quarantine().enterIfCorrupt(failure)) {
+                    && !data.quarantine().enterIfCorrupt(failure)) {
                 throw failure;
             }
             return collection.store().size();
@@ -65,8 +68,7 @@ public final class VisiblePoints {
     }
 
     /** Returns whether every live row of a data group is a visible point. */
-    static boolean areAllRows(HostedGroup group) {
-        DataStateMachine data = group.data();
+    static boolean areAllRows(DataStateMachine data) {
         return data.catalog().all().stream()
                 .allMatch(collection -> areAllRows(collection, data.shards().readableShards()));
     }
