@@ -2,17 +2,16 @@ package io.grape.node;
 
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
-import io.grape.store.recovery.ClusterIdentity;
 import java.util.List;
 
 /**
- * Chooses the number of data groups with which a single node founds a cluster: one per pipeline thread. Several
- * founders must agree whatever their hardware, so they create one group each.
+ * Restores the number of data groups with which a single node founded its cluster. A new node has one, but its directory
+ * may have been created with another setting, or by an earlier release, which created one group per pipeline thread.
  */
 final class InitialGroups {
     private InitialGroups() {}
 
-    /** Returns the configuration with the automatic choice filled in. A data directory keeps its first choice. */
+    /** Returns the configuration with the data directory's number filled in, unless it sets its own. */
     static NodeConfig resolve(NodeConfig config) {
         GroupSettings groups = config.groups();
         if (!groups.isOnePerNode()
@@ -20,10 +19,7 @@ final class InitialGroups {
                 || !config.initialMembers().equals(List.of(config.nodeId()))) {
             return config;
         }
-        // A recovered node brings its own groups, and configured joiners expect one.
-        boolean isFree = config.members().size() == 1
-                && ClusterIdentity.read(config.dataDirectory()).clusterId() == 0;
-        int count = DataDirectory.storedGroups(config.dataDirectory()).orElse(isFree ? config.pipelineThreads() : 1);
+        int count = DataDirectory.storedGroups(config.dataDirectory()).orElse(1);
         return count <= 1 || count > groups.shards() ? config : config.withGroups(groups.withInitialGroups(count));
     }
 }

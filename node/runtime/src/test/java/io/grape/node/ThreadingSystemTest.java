@@ -89,7 +89,11 @@ class ThreadingSystemTest {
     }
 
     @Test
-    void singleNodeCreatesAGroupPerPipelineAndReopensUnderAnyThreadCount() {
+    void singleNodeKeepsItsGroupsUnderAnyThreadCount() {
+        GroupSettings twoGroups = GroupSettings.defaults().withInitialGroups(2);
+        try (var nodes = new TestNodes(directory, CHECKPOINTS, 1, twoGroups, OperationSettings.embedded())) {
+            start(nodes, 1, 2);
+        }
         List<List<String>> threads = new ArrayList<>();
         try (var nodes =
                 new TestNodes(directory, CHECKPOINTS, 1, GroupSettings.defaults(), OperationSettings.embedded())) {
@@ -119,6 +123,7 @@ class ThreadingSystemTest {
             start(nodes, 1, 2);
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+                assertThat(client.groupIds()).as("groups of a new node with two pipelines").containsExactly(1);
                 long[] threadIds = Thread.getAllStackTraces().keySet().stream()
                         .filter(thread -> thread.getName().matches("(pipeline|apply)-."))
                         .mapToLong(Thread::threadId)

@@ -68,7 +68,7 @@ public final class ConfigKeys {
                     "initial-groups",
                     INTEGER,
                     "Number of data groups at bootstrap when cluster.groups is 0; "
-                            + "0 creates one per initial member, or one per pipeline thread on a single node",
+                            + "0 creates one per initial member",
                     config -> config.groups().initialGroups()),
             new ConfigKey(
                     "cluster",
