@@ -513,6 +513,7 @@ final class NodeBuilder {
                 () -> sessions.failedAuthentications() + gatewayFailures.sum(),
                 ingress::unknownSessions,
                 ingress::malformedFrames,
+                ingress::peerMessages,
                 ingress::ringFullCount,
                 transport::oversizedRequests,
                 transport::refusedStreams,

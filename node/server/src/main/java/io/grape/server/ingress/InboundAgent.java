@@ -22,6 +22,7 @@ import io.grape.store.group.HostedGroups;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
@@ -62,6 +63,7 @@ public final class InboundAgent implements Agent {
     private long nowNs;
     private volatile long malformedFrames;
     private volatile long ringFullCount;
+    private final AtomicLong peerMessages = new AtomicLong();
 
     /** Receives shard migration messages from peers. */
     @FunctionalInterface
@@ -149,7 +151,9 @@ public final class InboundAgent implements Agent {
             }
             default -> rings.offerRaft(message, offset, length, nowNs);
         };
-        if (!accepted) {
+        if (accepted) {
+            peerMessages.setRelease(peerMessages.getPlain() + 1);
+        } else {
             ringFullCount++;
         }
         return accepted;
@@ -218,6 +222,11 @@ public final class InboundAgent implements Agent {
     /** Returns the number of frames received for unknown sessions. Thread-safe. */
     public long unknownSessions() {
         return dispatcher.unknownSessions();
+    }
+
+    /** Returns the number of messages received from peers, except on the bulk stream. Thread-safe. */
+    public long peerMessages() {
+        return peerMessages.getAcquire();
     }
 
     /** Returns how often a Raft frame was deferred because the ring was full. Thread-safe. */

@@ -3,13 +3,14 @@ package io.grape.server.metrics;
 import java.util.function.LongSupplier;
 
 /**
- * Metrics for client sessions and rejected inbound traffic.
+ * Metrics for client sessions and inbound traffic.
  *
  * @param sessions open sessions
  * @param rejectedSessions rejected connection attempts
  * @param failedAuthentications connection attempts and gateway requests with invalid credentials
  * @param unknownSessions frames for unknown sessions
  * @param malformed frames that could not be decoded
+ * @param peerMessages messages received from peers
  * @param ringFull peer frames deferred because the pipeline's ring was full
  * @param oversized messages that exceeded the maximum length
  * @param refusedStreams refused attempts to open a stream
@@ -23,6 +24,7 @@ public record IngressMetrics(
         LongSupplier failedAuthentications,
         LongSupplier unknownSessions,
         LongSupplier malformed,
+        LongSupplier peerMessages,
         LongSupplier ringFull,
         LongSupplier oversized,
         LongSupplier refusedStreams,
@@ -43,6 +45,10 @@ public record IngressMetrics(
         registrar.counter(
                 "grape_unknown_session_frames_total", "Frames received for unknown sessions.", unknownSessions);
         registrar.counter("grape_malformed_frames_total", "Frames that could not be decoded.", malformed);
+        registrar.counter(
+                "grape_peer_messages_total",
+                "Messages received from other nodes, except chunks of snapshots and shards.",
+                peerMessages);
         registrar.counter(
                 "grape_inbound_ring_full_total",
                 "Times a peer frame was deferred because the pipeline's ring was full.",

@@ -42,6 +42,7 @@ public class MetricsPageTest {
                         () -> 0,
                         () -> 0,
                         () -> 0,
+                        () -> 0,
                         new RoutingMetrics())
                 .register(registrar);
         new QueryMetrics(1, new QueryCounters(), RequestTracer.untimed(), () -> 0).register(registrar);
