@@ -124,7 +124,7 @@ public final class Searcher implements Hits, AutoCloseable {
             ExampleSearch search = new ExampleSearch(view, column, vectors, examples, parameters, topK, buffers);
             GraphQuery graph = parameters.isExact() ? null : graphQuery();
             int indexedRows = graph == null ? 0 : graph.begin();
-            int ef = chooseEf(k, parameters, indexedRows);
+            int ef = chooseEf(k, parameters, indexedRows, 1);
             try {
                 if (graph != null && indexedRows > 0 && search.traverse(graph.searcher(), k, ef)) {
                     strategy = parameters.filter() == null ? SearchStrategy.GRAPH : SearchStrategy.POST_FILTER;
@@ -158,9 +158,9 @@ public final class Searcher implements Hits, AutoCloseable {
     }
 
     @HotPath
-    private int chooseEf(int k, SearchParameters parameters, int indexedRows) {
+    private int chooseEf(int k, SearchParameters parameters, int indexedRows, double share) {
         return parameters.ef() == SearchParameters.DEFAULT_EF
-                ? SearchPlanner.defaultEf(k, Math.min(indexedRows, view.size()))
+                ? SearchPlanner.defaultEf(k, Math.min(indexedRows, view.size()), share)
                 : Math.max(k, parameters.ef());
     }
 
@@ -189,7 +189,7 @@ public final class Searcher implements Hits, AutoCloseable {
                 scorer.collectRange(0, view.rowCount());
                 return;
             }
-            int ef = chooseEf(k, parameters, indexedRows);
+            int ef = chooseEf(k, parameters, indexedRows, parameters.share());
             strategy = graph.search(query, k, ef, view.size(), parameters.filter(), scorer, parameters.meter());
             effectiveEf = graph.ef();
             scannedRows = graph.scannedRows();

@@ -228,7 +228,7 @@ class GraphSearchTest {
      * Reads data/glove-20k.gvec. After a 64-byte header, each row is a float32 scale followed by signed 16-bit
      * values.
      */
-    private static float[][] readWordVectors(int rows, int dimension) throws IOException {
+    static float[][] readWordVectors(int rows, int dimension) throws IOException {
         ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(Path.of("../data/glove-20k.gvec")))
                 .order(ByteOrder.LITTLE_ENDIAN);
         int length = Float.BYTES + Short.BYTES * dimension;

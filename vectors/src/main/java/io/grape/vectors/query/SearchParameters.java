@@ -16,6 +16,7 @@ public final class SearchParameters {
     private @Nullable RowFilter filter;
     private WorkMeter meter = WorkMeter.UNLIMITED;
     private int ef;
+    private double share = 1;
     private boolean exact;
     private float scoreLimit = Float.NaN;
 
@@ -23,6 +24,7 @@ public final class SearchParameters {
     @HotPath
     public SearchParameters reset() {
         ef = DEFAULT_EF;
+        share = 1;
         exact = false;
         filter = null;
         meter = WorkMeter.UNLIMITED;
@@ -35,6 +37,21 @@ public final class SearchParameters {
     public SearchParameters ef(int candidates) {
         ef = candidates;
         return this;
+    }
+
+    /**
+     * Declares that the store holds a random fraction, from 0 to 1, of the points whose results will be merged. This
+     * lowers the default {@code ef} of a nearest search.
+     */
+    @HotPath
+    public SearchParameters share(double fraction) {
+        share = fraction;
+        return this;
+    }
+
+    @HotPath
+    public double share() {
+        return share;
     }
 
     /** Sets whether to score every point instead of using the graph. */

@@ -15,6 +15,9 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
 
     private static final int BASE_EF = 128;
 
+    /** Smaller shares do not lower the default further, because a short candidate list gets stuck in local minima. */
+    private static final double MIN_SHARE = 1.0 / 9;
+
     /** Size of the largest graph that is searched with {@link #BASE_EF} by default. */
     private static final double BASE_EF_NODES = 50_000;
 
@@ -48,6 +51,16 @@ public record SearchPlanner(int dimension, boolean hasCodes) {
     public static int defaultEf(int k, long nodes) {
         double growth = Math.max(1, Math.rint(Math.cbrt(nodes / BASE_EF_NODES) / EF_GROWTH_STEP) * EF_GROWTH_STEP);
         return (int) Math.min(MAX_EF, Math.max(BASE_EF, 2.0 * k) * growth);
+    }
+
+    /**
+     * Returns the default candidate list size for a graph that holds a random {@code share} of the searched points. Only
+     * its best few results survive the merge, so the default for all the points is scaled by the share's square root.
+     */
+    @HotPath
+    public static int defaultEf(int k, long nodes, double share) {
+        double bounded = Math.max(MIN_SHARE, share);
+        return Math.max(k, (int) Math.ceil(defaultEf(k, (long) (nodes / bounded)) * Math.sqrt(bounded)));
     }
 
     /**

@@ -96,7 +96,7 @@ final class QueryHandler implements ReadHandler {
         var schema = collection.schema();
         try (PayloadSearcher searcher = collection.store().payloadIndex().searcher(view, schema, ownership.hidden(collection), meter)) {
             StageExecutor executor = new StageExecutor(
-                    new StageContext(view, schema, searcher, meter, ownsAllShards),
+                    new StageContext(view, schema, searcher, meter, ownsAllShards, ownership.share(collection)),
                     context.limits().maxK(),
                     context.maxReplyLength(),
                     reservation::growTo);

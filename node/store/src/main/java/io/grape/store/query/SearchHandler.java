@@ -70,6 +70,7 @@ final class SearchHandler implements ReadHandler {
             if (code != ErrorCode.OK) {
                 return code;
             }
+            options.parameters().share(ownership.share(collection));
             Hits results = view.search(
                     Objects.requireNonNull(collection.defaultColumn()),
                     message,

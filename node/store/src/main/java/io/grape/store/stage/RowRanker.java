@@ -158,6 +158,7 @@ final class RowRanker {
         return new SearchParameters()
                 .exact(request.exact() || !stage.prefetched().isEmpty())
                 .ef(request.ef() != 0 ? request.ef() : defaultEf(vectors.efFactor(), limit))
+                .share(context.share())
                 .filter(selection.isAll() ? null : selection)
                 .meter(context.meter());
     }

@@ -23,14 +23,21 @@ import java.util.List;
  * @param searcher evaluates filters on the snapshot
  * @param meter pauses or cancels the request
  * @param ownsAllShards whether the snapshot holds the whole collection
+ * @param share see {@link io.grape.vectors.query.SearchParameters#share(double)}
  */
 public record StageContext(
-        StoreView view, CollectionSchema schema, PayloadSearcher searcher, WorkMeter meter, boolean ownsAllShards) {
+        StoreView view, CollectionSchema schema, PayloadSearcher searcher, WorkMeter meter, boolean ownsAllShards, double share) {
     /** The cost of touching a row, in the units of {@link WorkMeter}. */
     static final int ROW_COST = 256;
 
     /** The cost of parsing one byte of a payload, in the units of {@link WorkMeter}. */
     static final int JSON_BYTE_COST = 32;
+
+    /** Creates a context whose searches use the full default effort. */
+    public StageContext(
+            StoreView view, CollectionSchema schema, PayloadSearcher searcher, WorkMeter meter, boolean ownsAllShards) {
+        this(view, schema, searcher, meter, ownsAllShards, 1);
+    }
 
     PointId idOf(int row) {
         return new PointId(view.idHigh(row), view.idLow(row));
