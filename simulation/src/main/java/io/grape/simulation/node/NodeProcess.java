@@ -1,6 +1,7 @@
 package io.grape.simulation.node;
 
 import io.grape.cluster.monitor.RequestLatency;
+import io.grape.cluster.placement.NodeRegistrar;
 import io.grape.codecs.FaultException;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.assembly.NodeAssembly;
@@ -106,7 +107,10 @@ final class NodeProcess {
                 DiskSpaceMonitor.UNLIMITED));
         migrationBugs = new MigrationBugInjector(node.groups(), ring, defect);
         maintenance = JournalMaintenance.of(journal, pipeline.table());
-        placementAgents = new CompositeAgent(pipeline.placement());
+        // Without the registrar, the cluster would stay at the initial feature version.
+        placementAgents = new CompositeAgent(pipeline.placement().stream()
+                .filter(agent -> settings.isPlacementEnabled() || agent instanceof NodeRegistrar)
+                .toList());
         for (boolean isControl : List.of(false, true)) {
             queryWorkers.add(node.newQueryWorker(
                     new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked), List::of));
@@ -126,9 +130,7 @@ final class NodeProcess {
                 pipeline.doWork();
                 environment.tracer().onCycleEnd(environment.nodeId(), journal.writtenPosition());
                 node.queries().doWork();
-                if (environment.settings().isPlacementEnabled()) {
-                    placementAgents.doWork();
-                }
+                placementAgents.doWork();
             }
             case 2 -> journalSync.doWork(nowNs);
             case 3 -> runReplicaAgents(ReplicaStorage.Agents::apply);
