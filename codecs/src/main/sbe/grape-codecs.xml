@@ -104,7 +104,7 @@
             <validValue name="TRUE" description="True">1</validValue>
         </enum>
         <enum name="Consistency" encodingType="uint8" description="Consistency level of a read">
-            <validValue name="LINEARIZABLE" description="Sees every write acknowledged before the read started; served by the leader">0</validValue>
+            <validValue name="LINEARIZABLE" description="Sees every write acknowledged before the read started; served by the leader or, from feature version 3 on, by a follower">0</validValue>
             <validValue name="AT_LEAST_POSITION" description="The replica waits until it has applied minPosition">1</validValue>
             <validValue name="LOCAL" description="Sees whatever the replica has applied">2</validValue>
         </enum>
@@ -667,6 +667,23 @@
         <field name="term" id="4" type="int64" description="Leader's term"/>
         <field name="storageId" id="5" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
+    <sbe:message name="ReadIndexRequest" id="520" sinceVersion="5" description="Raft: asks the leader which index a follower must apply before it serves its pending linearizable reads; needs feature version 3">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
+        <field name="sourceNodeId" id="2" type="int32" description="Follower"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="storageId" id="4" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="requestId" id="5" type="int64" description="Increases from a random origin that the replica chooses when it is opened"/>
+        <field name="term" id="6" type="int64" description="Follower's term"/>
+        <field name="commitIndex" id="7" type="int64" description="Follower's commit index; the leader sends a later one without delay"/>
+    </sbe:message>
+    <sbe:message name="ReadIndexResponse" id="521" sinceVersion="5" description="Raft: answers a ReadIndexRequest once leadership is confirmed">
+        <field name="groupId" id="1" type="int32" description="Raft group id"/>
+        <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
+        <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
+        <field name="storageId" id="4" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="requestId" id="5" type="int64" description="Copied from the request"/>
+        <field name="readIndex" id="6" type="int64" description="Index to apply, or -1 if the follower must reject the reads"/>
+    </sbe:message>
     <sbe:message name="InstallSnapshot" id="65" description="Raft: sends a snapshot chunk to a follower that needs compacted entries">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
@@ -814,7 +831,7 @@
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <data name="problems" id="2" type="varDataEncoding" description="Replaces the sender's previous report; see ProblemCodec"/>
     </sbe:message>
-    <sbe:message name="AutomaticIndexReport" id="451" sinceVersion="5" description="Peer message: repeated by a leader for each collection with automatic payload indexes; needs feature version 3">
+    <sbe:message name="AutomaticIndexReport" id="451" sinceVersion="5" description="Peer message: a leader's automatic payload indexes of a collection, or those that a follower's reads need; needs feature version 3">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <field name="groupId" id="2" type="int32" description="Group that the sender leads"/>
         <field name="collectionId" id="3" type="int32" description="Collection id"/>

@@ -8,6 +8,7 @@ package io.grape.simulation;
  * @param committed log entries committed
  * @param acknowledged writes acknowledged to clients
  * @param operations client requests completed successfully
+ * @param followerReads linearizable reads confirmed on followers, except on replicas that were later deleted
  * @param elections leaders elected
  * @param starts attempts to start a node process
  * @param installedSnapshots snapshots installed from peers
@@ -24,6 +25,7 @@ public record RunStats(
         long committed,
         long acknowledged,
         long operations,
+        long followerReads,
         long elections,
         long starts,
         long installedSnapshots,
@@ -34,7 +36,7 @@ public record RunStats(
         long replicaMoves,
         long verifiedEdits) {
     /** Statistics with all counters at zero. */
-    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** Returns the sum of these statistics and {@code other}. */
     public RunStats plus(RunStats other) {
@@ -44,6 +46,7 @@ public record RunStats(
                 committed + other.committed,
                 acknowledged + other.acknowledged,
                 operations + other.operations,
+                followerReads + other.followerReads,
                 elections + other.elections,
                 starts + other.starts,
                 installedSnapshots + other.installedSnapshots,

@@ -512,6 +512,7 @@ final class SimCluster implements AutoCloseable {
                 checker.committed(),
                 checker.acknowledged(),
                 operations,
+                nodes.stream().mapToLong(SimNode::followerReads).sum(),
                 checker.elections(),
                 starts,
                 nodes.stream().mapToLong(SimNode::installedSnapshots).sum(),

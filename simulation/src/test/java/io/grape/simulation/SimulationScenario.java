@@ -28,6 +28,7 @@ class SimulationScenario {
         }
         assertThat(total.acknowledged()).as("acknowledged writes").isGreaterThan(seeds * 50L);
         assertThat(total.elections()).as("elections").isGreaterThan(seeds);
+        assertThat(total.followerReads()).as("follower reads").isPositive();
         assertThat(total.installedSnapshots()).as("installed snapshots").isPositive();
         assertThat(total.starts()).as("node starts").isGreaterThan(seeds * nodes);
     }

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Sends linearizable reads to random nodes instead of following the leader, so that it also reaches deposed leaders.
- * A follower must reject the read, and a deposed leader must not return stale data. Runs on its own thread.
+ * Neither they nor followers may return stale data. Runs on its own thread.
  */
 final class PinnedReader implements Runnable {
     private static final Duration TIMEOUT = Duration.ofMillis(200);

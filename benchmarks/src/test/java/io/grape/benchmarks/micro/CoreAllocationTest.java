@@ -47,9 +47,10 @@ class CoreAllocationTest {
             minBytes = Math.min(minBytes, threads.getCurrentThreadAllocatedBytes() - before);
         }
         assertThat(minBytes)
-                .as("bytes allocated by 10,000 proposals and 10,000 reads")
+                .as("bytes allocated by 10,000 proposals and 20,000 reads")
                 .isZero();
         assertThat(groups[0].commitIndex()).isGreaterThan(30_000);
+        assertThat(groups[1].counters().followerReads()).isGreaterThan(20_000);
         assertThat(groups[1].commitIndex()).isEqualTo(groups[0].commitIndex());
     }
 
@@ -80,6 +81,7 @@ class CoreAllocationTest {
     private void proposeAndRead() {
         nowNs += 100_000;
         groups[0].propose((short) 1, payload, 0, 512, nowNs, outputs[0]);
+        groups[1].followerReadIndex(nowNs, nowNs);
         groups[0].readIndex(nowNs, nowNs, outputs[0]);
         groups[0].tick(nowNs, outputs[0]);
         exchange();

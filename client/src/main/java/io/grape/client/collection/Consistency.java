@@ -28,7 +28,7 @@ import java.util.List;
 public record Consistency(Kind kind, long minPosition, List<Position> positions) {
     /** The type of guarantee that a read provides. */
     public enum Kind {
-        /** The leader serves the read, which observes every write acknowledged before it started. */
+        /** The read observes every write acknowledged before it started. */
         LINEARIZABLE,
         /** Any replica may serve the read once it has applied a given log position. */
         AT_LEAST_POSITION,
@@ -36,7 +36,7 @@ public record Consistency(Kind kind, long minPosition, List<Position> positions)
         LOCAL
     }
 
-    /** Observes every write acknowledged before the read started. Served by the leader. */
+    /** Observes every write acknowledged before the read started. Served by any up-to-date replica. */
     public static final Consistency LINEARIZABLE = new Consistency(Kind.LINEARIZABLE, 0);
 
     /** Reads the current state of any replica, which may be stale. */

@@ -216,7 +216,7 @@ public final class ClientCore implements AutoCloseable {
      * @param slot the slot that contains the encoded request
      * @param length request length in bytes
      * @param isWrite whether the request needs a client id and sequence number
-     * @param target a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}
+     * @param target a node id, or one of the targets that {@link RequestSlot} defines
      * @param handler receives the outcome
      * @param timeoutNs time until the request's deadline
      */

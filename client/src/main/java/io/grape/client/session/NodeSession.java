@@ -294,6 +294,11 @@ final class NodeSession {
         lastReceivedNs = nowNs;
     }
 
+    /** Returns the time since the last message was received. */
+    long silenceNs(long nowNs) {
+        return nowNs - lastReceivedNs;
+    }
+
     /** Returns whether no message has been received for longer than the attempt timeout. */
     boolean isUnresponsive(long nowNs) {
         return nowNs - lastReceivedNs > attemptTimeoutNs;

@@ -107,7 +107,7 @@ final class ReplyAdapter implements MessageHandler {
     private void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
         sessions.recordActivity(buffer.getLong(offset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN), nowNs);
         long correlationId = buffer.getLong(offset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        requests.onReply(correlationId, templateId, buffer, offset, length);
+        requests.onReply(correlationId, templateId, buffer, offset, length, nowNs);
     }
 
     private void onAssembled(DirectBuffer reply) {

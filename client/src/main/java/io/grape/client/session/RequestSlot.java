@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
  * then owns it until the request completes. The buffer is reused, so a slot allocates only when it needs to grow.
  */
 public final class RequestSlot {
-    /** Targets the group's leader, as writes and linearizable reads require. */
+    /** Targets the group's leader, as writes require. */
     public static final int LEADER = -1;
 
     /** Targets any replica of the group. */
     public static final int ANY_NODE = -2;
+
+    /** Targets a replica that is likely to serve a linearizable read promptly, and otherwise the leader. */
+    public static final int BEST_REPLICA = -3;
 
     /** The slot's lifecycle state. */
     enum State {
@@ -89,6 +92,9 @@ public final class RequestSlot {
 
     @Nullable
     NodeSession session;
+
+    /** The choice for {@link #BEST_REPLICA}. A slow read keeps it, so that the node recognizes the resends. */
+    ReplicaSelector.@Nullable Replica replica;
     /** Session id of the latest attempt. Rejections from other sessions are ignored. */
     long attemptSessionId;
 
@@ -147,10 +153,18 @@ public final class RequestSlot {
      * specific node. For {@link #ANY_NODE}, the rejection means that the node has no replica of the group.
      */
     boolean tryRedirectToLeader() {
-        if (target == ANY_NODE) {
+        if (target == ANY_NODE || target == BEST_REPLICA) {
             target = LEADER;
         }
         return target == LEADER;
+    }
+
+    /** Lets the next attempt choose a replica again. */
+    void releaseReplica() {
+        if (replica != null) {
+            replica.release();
+            replica = null;
+        }
     }
 
     /** Initializes the slot for a new request to the metadata group. */

@@ -22,6 +22,9 @@ final class RequestTracker implements SessionPool.Listener {
     private static final long REROUTE_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int MAX_BACK_OFF_DOUBLINGS = 3;
 
+    /** A read moves to another replica if its node has answered neither the read nor the probes for this long. */
+    private static final long MAX_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final SessionConfig config;
     private final RequestPool pool;
     private final SessionPool sessions;
@@ -174,8 +177,25 @@ final class RequestTracker implements SessionPool.Listener {
         return switch (slot.target) {
             case RequestSlot.LEADER -> sessions.leader(slot.groupId);
             case RequestSlot.ANY_NODE -> sessions.replica(slot.groupId);
+            case RequestSlot.BEST_REPLICA -> routeToReplica(slot);
             default -> sessions.openSession(slot.target);
         };
+    }
+
+    private @Nullable NodeSession routeToReplica(RequestSlot slot) {
+        NodeSession current = slot.replica == null ? null : sessions.openSession(slot.replica.nodeId);
+        // A choice is kept only once the read has been sent, because the link may be congested.
+        if (current != null && current.equals(slot.session)) {
+            return current;
+        }
+        slot.releaseReplica();
+        NodeSession overloaded = slot.lastCode == ErrorCode.BACK_PRESSURE ? slot.session : null;
+        slot.replica = sessions.acquireReplica(slot.groupId, overloaded, nowNs);
+        if (slot.replica != null) {
+            return sessions.openSession(slot.replica.nodeId);
+        }
+        slot.target = RequestSlot.LEADER;
+        return sessions.leader(slot.groupId);
     }
 
     /** Returns 1 if the request was sent or completed, or 0 if it must wait. */
@@ -300,7 +320,7 @@ final class RequestTracker implements SessionPool.Listener {
     }
 
     /** Handles a successful reply. This is the only path by which a request succeeds. */
-    void onReply(long correlationId, int templateId, DirectBuffer buffer, int offset, int length) {
+    void onReply(long correlationId, int templateId, DirectBuffer buffer, int offset, int length, long cycleNs) {
         RequestSlot slot = find(correlationId);
         if (slot == null) {
             strayReplies.getAndIncrement();
@@ -309,6 +329,9 @@ final class RequestTracker implements SessionPool.Listener {
         ReplyHandler handler = slot.requireHandler();
         if (!slot.isWrite) {
             retryBudget.onSuccess();
+        }
+        if (slot.replica != null && slot.attempts == 1) {
+            slot.replica.onReply(cycleNs - slot.sentNs, cycleNs);
         }
         finish(slot);
         handler.onReply(templateId, buffer, offset, length);
@@ -328,6 +351,12 @@ final class RequestTracker implements SessionPool.Listener {
         slot.lastCode = rejection.code();
         slot.lastMessage = rejection.message();
         RetryPolicy.Action action = RetryPolicy.actionFor(rejection.code(), rejection.retryAfterMs());
+        if (slot.replica != null
+                && (action == RetryPolicy.Action.FOLLOW_LEADER || rejection.code() == ErrorCode.POSITION_NOT_REACHED)) {
+            slot.replica.onFailure(nowNs);
+            slot.target = RequestSlot.LEADER;
+        }
+        slot.releaseReplica();
         if (action == RetryPolicy.Action.FOLLOW_LEADER && (config.pinned() || !slot.tryRedirectToLeader())) {
             action = RetryPolicy.Action.FAIL;
         }
@@ -494,6 +523,8 @@ final class RequestTracker implements SessionPool.Listener {
                     sessions.reconnect(session, nowNs, "attempt timed out");
                 }
                 scheduleResend(slot, nowNs, true);
+            } else if (!mayBeInTransit) {
+                leaveSilentReplica(slot, session);
             }
         } else if (slot.target == RequestSlot.LEADER) {
             if (sessions.leader(slot.groupId) == null) {
@@ -501,6 +532,17 @@ final class RequestTracker implements SessionPool.Listener {
             }
         } else if (slot.target >= 0 && !sessions.isKnown(slot.target)) {
             fail(slot, ErrorCode.INVALID_CONFIGURATION, notMemberMessage(slot));
+        }
+    }
+
+    private void leaveSilentReplica(RequestSlot slot, NodeSession session) {
+        if (slot.replica == null || Math.min(nowNs - slot.sentNs, session.silenceNs(nowNs)) < MAX_SILENCE_NS) {
+            return;
+        }
+        slot.replica.onFailure(nowNs);
+        slot.releaseReplica();
+        if (!session.equals(routeToReplica(slot))) {
+            scheduleResend(slot, nowNs, true);
         }
     }
 
@@ -556,6 +598,7 @@ final class RequestTracker implements SessionPool.Listener {
     /** Returns a slot to the pool. Called before its handler, so that the handler can submit another request. */
     void release(RequestSlot slot) {
         pool.markCompleted(slot);
+        slot.releaseReplica();
         slot.correlationId = 0;
         slot.session = null;
         pool.release(slot);

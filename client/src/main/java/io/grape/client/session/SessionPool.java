@@ -1,5 +1,6 @@
 package io.grape.client.session;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FragmentDecoder;
@@ -56,6 +57,7 @@ final class SessionPool {
     private final ClientView view;
     private final LeaderCache leaders;
     private final List<NodeSession> sessions = new ArrayList<>();
+    private final ReplicaSelector selector = new ReplicaSelector(sessions);
     private final Int2ObjectHashMap<String> members = new Int2ObjectHashMap<>();
     private @Nullable Listener listener;
     private final LongPredicate isInUse = this::isInUse;
@@ -428,6 +430,14 @@ final class SessionPool {
             }
         }
         return selected == null ? first : selected;
+    }
+
+    /** See {@link ReplicaSelector#acquire}. Also returns null if the client has no choice of replica. */
+    ReplicaSelector.@Nullable Replica acquireReplica(int groupId, @Nullable NodeSession overloaded, long nowNs) {
+        ShardTable table = view.table();
+        return table == null || config.pinned() || view.featureVersion() < FeatureVersion.RELEASE_0_3
+                ? null
+                : selector.acquire(table, groupId, overloaded, nowNs);
     }
 
     /** Returns the first open session in creation order, or null. */

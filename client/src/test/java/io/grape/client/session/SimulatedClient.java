@@ -73,14 +73,19 @@ final class SimulatedClient {
     final RequestTracker requests;
     final ReplyAdapter replies;
     final ClientAgent agent;
+    int groupId = LeaderCache.METADATA_GROUP;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions =
             new ManyToOneConcurrentArrayQueue<>(WriteWindow.LENGTH);
 
     SimulatedClient(SimulatedCluster cluster, int maxInFlight, boolean pinned) {
+        this(
+                cluster,
+                new SessionConfig(List.of("node1:9000"), 99, 1, ATTEMPT_TIMEOUT_NS, maxInFlight, pinned, new byte[0]));
+    }
+
+    SimulatedClient(SimulatedCluster cluster, SessionConfig config) {
         this.cluster = cluster;
-        SessionConfig config =
-                new SessionConfig(List.of("node1:9000"), 99, 1, ATTEMPT_TIMEOUT_NS, maxInFlight, pinned, new byte[0]);
-        pool = new RequestPool(maxInFlight);
+        pool = new RequestPool(config.maxInFlight());
         CorrelationIds ids = new CorrelationIds(12345);
         sessions = new SessionPool(config, cluster, ids, view, leaders);
         requests = new RequestTracker(config, pool, sessions, ids, window, new SlotRouter());
@@ -142,7 +147,7 @@ final class SimulatedClient {
             }
         };
         outcome.onOutcome = recordSequence;
-        slot.init(length, isWrite, target, outcome, cluster.nowNs + timeoutNs);
+        slot.init(length, isWrite, target, groupId, outcome, cluster.nowNs + timeoutNs);
         submissions.offer(slot);
     }
 

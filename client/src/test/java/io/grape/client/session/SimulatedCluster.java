@@ -58,6 +58,8 @@ public final class SimulatedCluster implements ClientNetwork {
     final Map<Long, String> contents = new HashMap<>();
     final List<Request> received = new ArrayList<>();
     final Set<Long> completedSequences = new HashSet<>();
+    final Map<Integer, ErrorCode> rejections = new HashMap<>();
+    final Map<Integer, Long> readDelaysNs = new HashMap<>();
     private final RandomGenerator random;
     private final PriorityQueue<Delivery> inTransit = new PriorityQueue<>();
     private final Map<Integer, Set<Long>> sessions = new HashMap<>();
@@ -67,6 +69,7 @@ public final class SimulatedCluster implements ClientNetwork {
     long nowNs;
     int leader = 1;
     long term = 1;
+    boolean followersServeReads;
     boolean isFailed;
     boolean isClosed;
     private long nextOrdinal;
@@ -108,16 +111,20 @@ public final class SimulatedCluster implements ClientNetwork {
     }
 
     private void transmit(int destination, byte[] frame) {
+        transmit(destination, frame, nowNs);
+    }
+
+    private void transmit(int destination, byte[] frame, long sendNs) {
         int copies = chance(faultRates.drop()) ? 0 : chance(faultRates.duplicate()) ? 2 : 1;
         for (int i = 0; i < copies; i++) {
             long delayNs = chance(faultRates.delay()) ? random.nextLong(800 * MS) : random.nextLong(MS / 10) + 1;
-            inTransit.add(new Delivery(nowNs + delayNs, nextOrdinal++, destination, frame));
+            inTransit.add(new Delivery(sendNs + delayNs, nextOrdinal++, destination, frame));
         }
     }
 
     @Override
     public NodeLink open(String endpoint) {
-        int nodeId = endpoint.charAt(4) - '0';
+        int nodeId = endpoint.equals(IPC_ENDPOINT) ? 1 : endpoint.charAt(4) - '0';
         return new NodeLink() {
             @Override
             public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
@@ -223,12 +230,15 @@ public final class SimulatedCluster implements ClientNetwork {
     }
 
     private void onRequest(int nodeId, Request request) {
-        if (nodeId != leader) {
+        if (rejections.containsKey(nodeId)) {
+            reject(request, rejections.get(nodeId), 5, -1);
+        } else if (nodeId != leader && (request.isWrite() || !followersServeReads)) {
             reject(request, ErrorCode.NOT_LEADER, 0, random.nextBoolean() ? leader : -1);
         } else if (!request.isWrite()) {
             transmit(
                     CLIENT,
-                    ReplyFrames.search(request.sessionId(), request.correlationId(), new long[] {1}, new float[] {1}));
+                    ReplyFrames.search(request.sessionId(), request.correlationId(), new long[] {1}, new float[] {1}),
+                    nowNs + readDelaysNs.getOrDefault(nodeId, 0L));
         } else if (chance(faultRates.backPressure())) {
             reject(request, ErrorCode.BACK_PRESSURE, 5, -1);
         } else {

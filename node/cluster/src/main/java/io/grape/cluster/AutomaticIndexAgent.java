@@ -9,6 +9,7 @@ import io.grape.raft.pipeline.PeerSender;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.index.StoreIndex;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -16,7 +17,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Makes followers build the automatic payload indexes of their leader, so that filters stay fast after a failover.
+ * Gives the replicas of a group the same automatic payload indexes, whichever of them serves the reads. Followers report
+ * the indexes that they need to the leader, and the leader reports all of its own to the followers.
  * Reports are repeated instead of acknowledged, which also covers new and restarted replicas.
  *
  * <p>One background thread runs the agent. {@link #onReport} is thread-safe.
@@ -46,15 +48,19 @@ public final class AutomaticIndexAgent implements Agent {
         }
         lastReportNs = clock.nanoTime();
         for (HostedGroup group : groups.dataGroups()) {
-            if (group.status().leaderNodeId() == groups.nodeId()) {
-                group.data().catalog().all().forEach(collection -> report(group.groupId(), collection));
+            int leader = group.status().leaderNodeId();
+            if (leader >= 0) {
+                group.data().catalog().all().forEach(collection -> report(group.groupId(), leader, collection));
             }
         }
         return 0;
     }
 
-    private void report(int groupId, Collection collection) {
-        byte[] fields = collection.store().payloadIndex().encodeAutomatic();
+    private void report(int groupId, int leader, Collection collection) {
+        boolean isLeader = leader == groups.nodeId();
+        StoreIndex index = collection.store().payloadIndex();
+        byte[] demand = index.drainAutomaticDemand();
+        byte[] fields = isLeader ? index.encodeAutomatic() : demand;
         if (fields.length == 0) {
             return;
         }
@@ -66,24 +72,28 @@ public final class AutomaticIndexAgent implements Agent {
                 .putFields(fields, 0, fields.length)
                 .limit();
         for (int nodeId : groups.members(groupId)) {
-            if (nodeId != groups.nodeId()) {
+            if (isLeader ? nodeId != leader : nodeId == leader) {
                 peers.send(nodeId, buffer, 0, length);
             }
         }
     }
 
-    /** Adopts the indexes in a validated {@code AutomaticIndexReport} frame, if it is from the group's leader. */
+    /** Adopts the indexes in a validated {@code AutomaticIndexReport} frame, if it is from or to the group's leader. */
     public void onReport(DirectBuffer frame, int offset) {
         var report = new AutomaticIndexReportDecoder().wrapAndApplyHeader(frame, offset, new MessageHeaderDecoder());
         HostedGroup group = groups.get(report.groupId());
-        if (group == null || group.status().leaderNodeId() != report.sourceNodeId()) {
+        if (group == null) {
             return;
         }
         Collection collection = group.state().stores().collections().byId(report.collectionId());
         if (collection != null) {
             byte[] fields = new byte[report.fieldsLength()];
             report.getFields(fields, 0, fields.length);
-            collection.store().payloadIndex().adoptAutomatic(fields);
+            if (group.status().isLeader()) {
+                collection.store().payloadIndex().addAutomaticDemand(fields);
+            } else if (group.status().leaderNodeId() == report.sourceNodeId()) {
+                collection.store().payloadIndex().adoptAutomatic(fields);
+            }
         }
     }
 

@@ -58,7 +58,7 @@ class PayloadIndexSystemTest {
     }
 
     @Test
-    void scannedFieldsAreIndexedOnEveryReplica() {
+    void fieldsScannedByAFollowerAreIndexedOnEveryReplica() {
         try (TestNodes nodes = new TestNodes(directory, CHECKPOINTS)) {
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
@@ -69,12 +69,16 @@ class PayloadIndexSystemTest {
                                 new float[] {id, 1},
                                 Map.of("user", id / 5, "page", "p" + id % 300, "metadata", Map.of("source", "s" + id))))
                         .toList());
+                int followerId = leaderOf(client) % 3 + 1;
+                CollectionClient follower = chunks.onNode(followerId).withConsistency(Consistency.LINEARIZABLE);
+                Wait.until("the follower", () -> chunks.onNode(followerId).count().points() == 1500);
                 for (int i = 0; i < 4; i++) {
                     Filter user = WhereParser.parse("user = " + (10 + i));
-                    assertThat(chunks.count(user).points()).isEqualTo(5);
-                    chunks.queryGroups(QueryRequest.nearest(1f, 0f).limit(2 + i).groupBy("page"));
+                    assertThat(follower.count(user).points()).isEqualTo(5);
+                    follower.queryGroups(QueryRequest.nearest(1f, 0f).limit(2 + i).groupBy("page"));
                     chunks.delete(Selector.where(WhereParser.parse("metadata.source = 's" + i + "'")));
                 }
+                Wait.until("the report", () -> chunks.describe().automaticIndexes().size() == 3);
                 assertThat(chunks.describe().automaticIndexes()).containsExactly("metadata.source", "page", "user");
                 assertThat(chunks.describe().schema().indexes()).isEmpty();
                 assertThatThrownBy(() -> chunks.facet(FacetRequest.of("user")))
@@ -91,7 +95,7 @@ class PayloadIndexSystemTest {
                 }
                 chunks.compact();
                 Wait.until("indexing", () -> chunks.describe().unindexedPayloads() == 0);
-                assertThat(chunks.query(probe).explain()).contains("user (automatic)");
+                assertThat(chunks.onNode(leaderOf(client)).query(probe).explain()).contains("user (automatic)");
                 assertThat(chunks.query(probe).hits())
                         .extracting(hit -> hit.id().number())
                         .containsExactly(4L);
@@ -123,13 +127,18 @@ class PayloadIndexSystemTest {
         }
     }
 
+    private static int leaderOf(GrapeClient client) {
+        return client.node(1).statusAsync(1).join().leaderNodeId();
+    }
+
     private static CollectionClient create(GrapeClient client) {
         CollectionClient films = client.on(
                 client.createCollection("films", CollectionSchema.empty().withVector("words", VectorSpec.bm25())));
         films.upsert(points(0, 100, 0));
         films.createIndex("year", IndexType.INTEGER);
         Wait.until("the index", () -> films.describe().unindexedPayloads() == 0);
-        assertThat(films.query(QUERY).explain()).contains("year");
+        // The backlog is that of the leader.
+        assertThat(films.onNode(leaderOf(client)).query(QUERY).explain()).contains("year");
         films.update(Update.setPayload(Selector.where(WhereParser.parse("year = 12")), Map.of("year", "unknown")));
         return films;
     }

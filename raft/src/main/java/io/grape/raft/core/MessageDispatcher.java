@@ -6,6 +6,8 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
+import io.grape.codecs.sbe.ReadIndexRequestDecoder;
+import io.grape.codecs.sbe.ReadIndexResponseDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
@@ -43,6 +45,8 @@ final class MessageDispatcher {
     private final AppendReplyHandler appendReplies;
     private final Hibernation hibernation;
     private final HeartbeatHandler heartbeats;
+    private final ReadIndexHandler leaderReads;
+    private final FollowerReads followerReads;
     private final InstallSnapshotHandler snapshotReceiver;
     private final SnapshotSender snapshotSender;
     private final Replicator replicator;
@@ -60,6 +64,8 @@ final class MessageDispatcher {
         appendReplies = new AppendReplyHandler(state);
         hibernation = new Hibernation(state, nowNs);
         heartbeats = new HeartbeatHandler(state, hibernation);
+        leaderReads = new ReadIndexHandler(state, publisher, hibernation);
+        followerReads = new FollowerReads(state, publisher);
         snapshotReceiver = new InstallSnapshotHandler(state, publisher, adapter);
         snapshotSender = new SnapshotSender(state, publisher);
         replicator = new Replicator(state, publisher, snapshotSender, hibernation);
@@ -70,8 +76,14 @@ final class MessageDispatcher {
     @HotPath
     void step(DirectBuffer message, int offset, int length, long nowNs, RaftOutput out) {
         state.trace.received(message, offset, length);
-        boolean wasHibernating = hibernation.wakeOnMessage(nowNs);
-        switch (adapter.wrap(message, offset, length)) {
+        int templateId = adapter.wrap(message, offset, length);
+        // A read wakes the leader, whose heartbeats then wake the followers.
+        boolean isRead =
+                templateId == ReadIndexRequestDecoder.TEMPLATE_ID || templateId == ReadIndexResponseDecoder.TEMPLATE_ID;
+        boolean wasHibernating = !isRead && hibernation.wakeOnMessage(nowNs);
+        switch (templateId) {
+            case ReadIndexRequestDecoder.TEMPLATE_ID -> onReadIndexRequest(adapter.readIndexRequest, nowNs, out);
+            case ReadIndexResponseDecoder.TEMPLATE_ID -> onReadIndexResponse(adapter.readIndexResponse, nowNs, out);
             case AppendEntriesDecoder.TEMPLATE_ID -> onAppendEntries(adapter.appendEntries, message, nowNs, out);
             case AppendReplyDecoder.TEMPLATE_ID -> onAppendReply(adapter.appendReply, nowNs, out);
             case VoteRequestDecoder.TEMPLATE_ID -> onVoteRequest(adapter.voteRequest, nowNs, out);
@@ -85,6 +97,25 @@ final class MessageDispatcher {
         if (wasHibernating) {
             hibernation.wakeLeader(nowNs, out);
         }
+    }
+
+    @HotPath
+    private void onReadIndexRequest(ReadIndexRequestDecoder request, long nowNs, RaftOutput out) {
+        if (filter.accept(request.groupId(), request.sourceNodeId(), request.storageId(), request.incarnation())) {
+            leaderReads.onRequest(request, nowNs, out);
+        }
+    }
+
+    @HotPath
+    private void onReadIndexResponse(ReadIndexResponseDecoder reply, long nowNs, RaftOutput out) {
+        if (filter.acceptFromLeader(reply.groupId(), reply.sourceNodeId(), reply.storageId(), reply.incarnation())) {
+            followerReads.onResponse(reply, nowNs, out);
+        }
+    }
+
+    @HotPath
+    boolean addFollowerRead(long token, long nowNs) {
+        return followerReads.add(token, nowNs);
     }
 
     /** Handles a handshake message, and steps down if it excludes the local replica. */
@@ -112,7 +143,7 @@ final class MessageDispatcher {
                 // A leader's node sends a response only to report that the leader's pipeline has stalled.
                 hibernation.onNodeLost(source, nowNs);
             }
-            state.confirmReads(out);
+            leaderReads.confirm(out);
         } else if (!filter.acceptFromLeader(
                 heartbeat.groupId(), source, heartbeat.storageId(), heartbeat.incarnation())) {
             return;
@@ -221,7 +252,7 @@ final class MessageDispatcher {
         if (peer != null && appendReplies.onReply(reply, peer, nowNs)) {
             onCommitAdvanced(nowNs);
         }
-        state.confirmReads(out);
+        leaderReads.confirm(out);
     }
 
     private void onInstallReply(InstallSnapshotReplyDecoder reply, long nowNs, RaftOutput out) {
@@ -233,7 +264,7 @@ final class MessageDispatcher {
         if (peer != null && snapshotSender.onReply(reply, peer, nowNs)) {
             onCommitAdvanced(nowNs);
         }
-        state.confirmReads(out);
+        leaderReads.confirm(out);
     }
 
     /**
@@ -307,7 +338,7 @@ final class MessageDispatcher {
     /** Returns the next time at which {@link #tick} and {@link #endOfBatch} must run even without new input. */
     @HotPath
     long nextDueNs() {
-        return Math.min(handshake.nextDueNs(), roleDueNs());
+        return Math.min(Math.min(handshake.nextDueNs(), followerReads.nextDueNs()), roleDueNs());
     }
 
     private void startPreVote(long nowNs, RaftOutput out) {
@@ -359,7 +390,7 @@ final class MessageDispatcher {
             state.stopFastElection(nowNs);
         }
         if (state.role == Role.LEADER && role != Role.LEADER) {
-            state.failReads(out);
+            leaderReads.failAll(out);
         }
         if (role != state.role) {
             out.markRoleChanged();
@@ -396,7 +427,7 @@ final class MessageDispatcher {
         state.trace.durableTo(state.durableIndex);
         if (state.role == Role.LEADER && state.advanceCommit()) {
             onCommitAdvanced(nowNs);
-            state.confirmReads(out);
+            leaderReads.confirm(out);
         }
     }
 
@@ -406,7 +437,7 @@ final class MessageDispatcher {
         if (state.role == Role.LEADER) {
             membershipChange.bindStorageIds(nowNs);
             replicator.replicate(nowNs, out);
-            state.confirmReads(out);
+            leaderReads.confirm(out);
             if (state.hasResigned && state.transferTarget == RaftGroup.NO_NODE) {
                 transfer.start(RaftGroup.NO_NODE, nowNs);
             }
@@ -418,6 +449,7 @@ final class MessageDispatcher {
                 becomeFollower(state.term, RaftGroup.NO_NODE, RoleReason.REMOVED, nowNs, out);
             }
         }
+        followerReads.endOfBatch(nowNs, out);
         state.incarnations.pruneRemovedMembers();
         state.maybeCompleteRepair();
         state.maybeStageCommitIndex();

@@ -7,6 +7,8 @@ import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.ReadIndexRequestDecoder;
+import io.grape.codecs.sbe.ReadIndexResponseDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
@@ -33,6 +35,8 @@ final class RaftAdapter {
     final VoteReplyDecoder voteReply = new VoteReplyDecoder();
     final AppendEntriesDecoder appendEntries = new AppendEntriesDecoder();
     final AppendReplyDecoder appendReply = new AppendReplyDecoder();
+    final ReadIndexRequestDecoder readIndexRequest = new ReadIndexRequestDecoder();
+    final ReadIndexResponseDecoder readIndexResponse = new ReadIndexResponseDecoder();
     final TimeoutNowDecoder timeoutNow = new TimeoutNowDecoder();
     final InstallSnapshotDecoder installSnapshot = new InstallSnapshotDecoder();
     final InstallSnapshotReplyDecoder installReply = new InstallSnapshotReplyDecoder();
@@ -137,6 +141,23 @@ final class RaftAdapter {
                 yield blockLength >= InstallSnapshotReplyDecoder.storageIdEncodingOffset()
                         && installReply.term() >= 0
                         && installReply.nextOffset() >= 0;
+            }
+            default -> wrapUnextendedBody(buffer, bodyOffset, blockLength, version);
+        };
+    }
+
+    /** Handles the messages that have the same fields in every schema version. */
+    @HotPath
+    private boolean wrapUnextendedBody(DirectBuffer buffer, int bodyOffset, int blockLength, int version) {
+        return switch (header.templateId()) {
+            case ReadIndexRequestDecoder.TEMPLATE_ID -> {
+                readIndexRequest.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= ReadIndexRequestDecoder.BLOCK_LENGTH;
+            }
+            case ReadIndexResponseDecoder.TEMPLATE_ID -> {
+                readIndexResponse.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= ReadIndexResponseDecoder.BLOCK_LENGTH
+                        && readIndexResponse.readIndex() >= ReadIndexHandler.REFUSED;
             }
             case IdentityExchangeDecoder.TEMPLATE_ID -> {
                 identityExchange.wrap(buffer, bodyOffset, blockLength, version);

@@ -17,6 +17,8 @@ public final class RaftCounters {
     long storageMismatches;
     long votesWithheld;
     long snapshotsInstalled;
+    long readIndexRequests;
+    long followerReads;
 
     RaftCounters() {}
 
@@ -79,6 +81,11 @@ public final class RaftCounters {
     /** Returns the number of vote requests ignored because the local storage is new or has lost data. */
     public long votesWithheld() {
         return votesWithheld;
+    }
+
+    /** Returns the number of reads for which this replica has obtained a read index from a leader. */
+    public long followerReads() {
+        return followerReads;
     }
 
     /** Returns the number of snapshots installed on this replica. */

@@ -193,6 +193,17 @@ public final class RaftGroup {
     }
 
     /**
+     * Like {@link #readIndex}, but on a follower, which asks its leader for the index. Every member must support
+     * {@code ReadIndexRequest}, and a replica that is reopened within one incarnation must have a new seed.
+     *
+     * @return false if this replica is not an intact voter that follows a leader, or too many reads are pending
+     */
+    @HotPath
+    public boolean followerReadIndex(long token, long nowNs) {
+        return dispatcher.addFollowerRead(token, nowNs);
+    }
+
+    /**
      * Returns the read index for a lease-based linearizable read, or {@link #NO_LEASE}. The caller must wait until
      * the index is applied, perform the read, and then check {@link #holdsLease} with a fresh timestamp, because the
      * process may have been paused.

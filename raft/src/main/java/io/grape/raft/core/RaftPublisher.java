@@ -11,6 +11,8 @@ import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotEncoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.ReadIndexRequestEncoder;
+import io.grape.codecs.sbe.ReadIndexResponseEncoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyEncoder;
 import io.grape.codecs.sbe.VoteRequestEncoder;
@@ -35,6 +37,8 @@ final class RaftPublisher {
     private final VoteReplyEncoder voteReply = new VoteReplyEncoder();
     private final AppendEntriesEncoder append = new AppendEntriesEncoder();
     private final AppendReplyEncoder appendReply = new AppendReplyEncoder();
+    private final ReadIndexRequestEncoder readIndexRequest = new ReadIndexRequestEncoder();
+    private final ReadIndexResponseEncoder readIndexResponse = new ReadIndexResponseEncoder();
     private final TimeoutNowEncoder timeoutNow = new TimeoutNowEncoder();
     private final InstallSnapshotEncoder installSnapshot = new InstallSnapshotEncoder();
     private final InstallSnapshotReplyEncoder installReply = new InstallSnapshotReplyEncoder();
@@ -172,6 +176,35 @@ final class RaftPublisher {
                 .subjectStorageId(subjectStorageId)
                 .subjectIncarnation(subjectIncarnation);
         commit(list, offset, nodeId, HEADER_LENGTH + IdentityExchangeEncoder.BLOCK_LENGTH);
+    }
+
+    @HotPath
+    void readIndexRequest(MessageList list, int nodeId, long requestId) {
+        int offset = list.claim(HEADER_LENGTH + ReadIndexRequestEncoder.BLOCK_LENGTH);
+        readIndexRequest
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
+                .groupId(state.config.groupId())
+                .sourceNodeId(state.config.nodeId())
+                .incarnation(state.config.incarnation())
+                .storageId(state.config.storageId())
+                .requestId(requestId)
+                .term(state.term)
+                .commitIndex(state.commitIndex);
+        commit(list, offset, nodeId, HEADER_LENGTH + ReadIndexRequestEncoder.BLOCK_LENGTH);
+    }
+
+    @HotPath
+    void readIndexResponse(MessageList list, int nodeId, long requestId, long readIndex) {
+        int offset = list.claim(HEADER_LENGTH + ReadIndexResponseEncoder.BLOCK_LENGTH);
+        readIndexResponse
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
+                .groupId(state.config.groupId())
+                .sourceNodeId(state.config.nodeId())
+                .incarnation(state.config.incarnation())
+                .storageId(state.config.storageId())
+                .requestId(requestId)
+                .readIndex(readIndex);
+        commit(list, offset, nodeId, HEADER_LENGTH + ReadIndexResponseEncoder.BLOCK_LENGTH);
     }
 
     void timeoutNow(MessageList list, int nodeId) {

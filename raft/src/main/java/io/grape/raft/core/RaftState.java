@@ -415,34 +415,15 @@ final class RaftState {
         return true;
     }
 
-    /**
-     * Completes the reads that have a read index and whose round a quorum has acknowledged (Raft thesis, section
-     * 6.4).
-     */
-    @HotPath
-    void confirmReads(RaftOutput out) {
-        if (reads.count() == 0) {
-            return;
-        }
-        long confirmedRound = peers.quorumValue(ProgressField.READ, reads.currentRound());
-        while (reads.ready(confirmedRound)) {
-            out.reads().addConfirmed(reads.token(), reads.index());
-            reads.remove();
-        }
-    }
-
-    /** Fails all pending reads when the leader steps down. */
-    void failReads(RaftOutput out) {
-        while (reads.count() > 0) {
-            out.reads().addFailed(reads.token());
-            reads.remove();
-        }
-    }
-
     /** SplitMix64 (Steele, Lea and Flood 2014). */
     private long nextRandom() {
         randomState += 0x9E3779B97F4A7C15L;
-        long z = randomState;
+        return mix(randomState);
+    }
+
+    /** The finalizer of SplitMix64: a bijection in which each input bit affects every output bit. */
+    static long mix(long value) {
+        long z = value;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
         return z ^ (z >>> 31);

@@ -3,8 +3,8 @@ package io.grape.raft.core;
 import java.util.Arrays;
 
 /**
- * Results of ReadIndex requests. Each read is either confirmed with a read index or failed because the leader stepped
- * down.
+ * Results of ReadIndex requests. Each read is either confirmed with a read index or failed because this replica
+ * cannot serve it.
  *
  * <p>Grows on demand and never shrinks. Not thread-safe.
  */

@@ -86,7 +86,8 @@ final class Replicator {
             // Count only unsent entries, which are guaranteed to be in the log.
             long writtenBytes =
                     slowStart.isActive() ? payloadBytesFrom(Math.max(slowStart.lastSeenIndex() + 1, peer.next())) : 0;
-            slowStart.update(state.log.lastIndex(), writtenBytes, state.reads.currentRound(), nowNs);
+            long readRounds = state.reads.currentRound() + state.counters.readIndexRequests;
+            slowStart.update(state.log.lastIndex(), writtenBytes, readRounds, nowNs);
         }
         boolean sent = false;
         while (peer.next() <= state.log.lastIndex() && slowStart.canSend() && sendEntries(peer, nowNs, out)) {
@@ -297,11 +298,11 @@ final class Replicator {
 
     /**
      * Returns whether to send the commit index ahead of the next heartbeat. Under load it is piggybacked on the next
-     * append instead, which saves a round trip per commit.
+     * append instead, which saves a round trip per commit, unless reads on the peer are waiting for it.
      */
     @HotPath
     private boolean isCommitDue(Progress peer, long nowNs) {
-        return hasUnsentCommit(peer) && nowNs >= commitDueNs(peer);
+        return peer.isCommitRequested() || (hasUnsentCommit(peer) && nowNs >= commitDueNs(peer));
     }
 
     private boolean hasUnsentCommit(Progress peer) {

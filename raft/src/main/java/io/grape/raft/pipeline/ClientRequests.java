@@ -15,6 +15,9 @@ import org.agrona.concurrent.NanoClock;
  * <p>Confined to the pipeline thread. Does not allocate in steady state.
  */
 final class ClientRequests {
+    /** The heartbeat intervals for which a follower holds a linearizable read that the leader could serve instead. */
+    private static final int FOLLOWER_READ_HEARTBEATS = 2;
+
     private final GroupTable groups;
     private final RequestSink sink;
     private final PipelineCounters counters;
@@ -95,7 +98,7 @@ final class ClientRequests {
     @HotPath
     private void linearizableRead(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
         if (group.group.role() != Role.LEADER) {
-            rejectRead(group, event, RequestSink.NOT_LEADER);
+            followerRead(group, event, body, offset, nowNs);
             return;
         }
         long index = leaseReadIndex(group.group, nowNs);
@@ -108,6 +111,20 @@ final class ClientRequests {
             rejectRead(group, event, RequestSink.BACK_PRESSURE);
         } else if (!group.group.readIndex(token, nowNs, output)) {
             reads.fail(token, sink, RequestSink.BACK_PRESSURE);
+        }
+    }
+
+    @HotPath
+    private void followerRead(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
+        long timeoutNs = FOLLOWER_READ_HEARTBEATS * group.group.config().timing().heartbeatIntervalNs();
+        long token = group.allowsFollowerReads.getAsBoolean()
+                ? reads.add(event, group, body, offset, -1, nowNs + Math.min(timeoutNs, readTimeoutNs))
+                : -1;
+        if (token < 0) {
+            rejectRead(group, event, RequestSink.NOT_LEADER);
+        } else if (!group.group.followerReadIndex(token, nowNs)) {
+            counters.countRejectedRead();
+            reads.fail(token, sink, RequestSink.NOT_LEADER);
         }
     }
 

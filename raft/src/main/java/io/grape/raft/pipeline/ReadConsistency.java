@@ -12,7 +12,7 @@ public final class ReadConsistency {
     /** Waits until this replica has applied a given log index. */
     public static final int AT_LEAST_INDEX = 1;
 
-    /** Observes every write acknowledged before the read arrived. Served only by the leader. */
+    /** Observes every write acknowledged before the read arrived. Needs a read index from the leader. */
     public static final int LINEARIZABLE = 2;
 
     private ReadConsistency() {}

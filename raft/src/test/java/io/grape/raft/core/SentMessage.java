@@ -7,6 +7,8 @@ import io.grape.codecs.sbe.IdentityVerdict;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.ReadIndexRequestDecoder;
+import io.grape.codecs.sbe.ReadIndexResponseDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
@@ -55,6 +57,10 @@ sealed interface SentMessage {
             long hintIndex,
             int mayHaveLostEntries)
             implements SentMessage {}
+
+    record ReadRequest(int to, boolean onceDurable, long requestId) implements SentMessage {}
+
+    record ReadResponse(int to, boolean onceDurable, long requestId, long readIndex) implements SentMessage {}
 
     record IdentityExchange(
             int to, boolean onceDurable, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation)
@@ -165,6 +171,21 @@ sealed interface SentMessage {
                         new IdentityExchangeDecoder().wrapAndApplyHeader(buffer, offset, header);
                 yield new IdentityExchange(
                         to, onceDurable, decoder.verdict(), decoder.subjectStorageId(), decoder.subjectIncarnation());
+            }
+            default -> decodeRead(to, onceDurable, buffer, offset);
+        };
+    }
+
+    private static SentMessage decodeRead(int to, boolean onceDurable, DirectBuffer buffer, int offset) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
+        return switch (header.templateId()) {
+            case ReadIndexRequestDecoder.TEMPLATE_ID -> {
+                var decoder = new ReadIndexRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
+                yield new ReadRequest(to, onceDurable, decoder.requestId());
+            }
+            case ReadIndexResponseDecoder.TEMPLATE_ID -> {
+                var decoder = new ReadIndexResponseDecoder().wrapAndApplyHeader(buffer, offset, header);
+                yield new ReadResponse(to, onceDurable, decoder.requestId(), decoder.readIndex());
             }
             default -> new Other(to, onceDurable, header.templateId());
         };

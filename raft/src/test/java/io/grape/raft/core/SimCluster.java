@@ -357,7 +357,7 @@ final class SimCluster {
         long readToken = nextReadToken++;
         checker.onReadStarted(readToken);
         replica.batch(nowNs, g -> {
-            if (!g.readIndex(readToken, nowNs, replica.out)) {
+            if (!g.readIndex(readToken, nowNs, replica.out) && !g.followerReadIndex(readToken, nowNs)) {
                 checker.onReadRejected(readToken);
             }
         });

@@ -11,6 +11,8 @@ import io.grape.codecs.sbe.IdentityVerdict;
 import io.grape.codecs.sbe.InstallSnapshotEncoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.ReadIndexRequestEncoder;
+import io.grape.codecs.sbe.ReadIndexResponseEncoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyEncoder;
 import io.grape.codecs.sbe.VoteRequestEncoder;
@@ -39,6 +41,7 @@ final class TestReplica {
     final RaftOutput out;
     final Map<Integer, Long> backlogBytes = new HashMap<>();
     final List<String> confirmedReads = new ArrayList<>();
+    final List<Long> failedReads = new ArrayList<>();
     private List<String> sentHeartbeats = new ArrayList<>();
     private List<String> sentResponses = new ArrayList<>();
     private final HeartbeatAdapter heartbeatAdapter = new HeartbeatAdapter();
@@ -162,6 +165,9 @@ final class TestReplica {
         for (int i = 0; i < out.reads().confirmedCount(); i++) {
             confirmedReads.add(
                     out.reads().confirmedToken(i) + " at " + out.reads().confirmedIndex(i));
+        }
+        for (int i = 0; i < out.reads().failedCount(); i++) {
+            failedReads.add(out.reads().failedToken(i));
         }
         out.clear();
         return sent;
@@ -287,6 +293,31 @@ final class TestReplica {
                 .subjectStorageId(subjectStorageId)
                 .subjectIncarnation(subjectIncarnation);
         return step(MessageHeaderEncoder.ENCODED_LENGTH + IdentityExchangeEncoder.BLOCK_LENGTH);
+    }
+
+    List<SentMessage> readRequest(int source, long term, long requestId, long commitIndex) {
+        return step(new ReadIndexRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .groupId(groupId)
+                .sourceNodeId(source)
+                .incarnation(incarnation)
+                .storageId(storageId)
+                .term(term)
+                .requestId(requestId)
+                .commitIndex(commitIndex)
+                .limit());
+    }
+
+    List<SentMessage> readResponse(int source, long requestId, long readIndex) {
+        return step(new ReadIndexResponseEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .groupId(groupId)
+                .sourceNodeId(source)
+                .incarnation(incarnation)
+                .storageId(storageId)
+                .requestId(requestId)
+                .readIndex(readIndex)
+                .limit());
     }
 
     List<SentMessage> timeoutNow(int source, long term) {

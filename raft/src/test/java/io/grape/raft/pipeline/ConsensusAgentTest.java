@@ -169,7 +169,7 @@ class ConsensusAgentTest {
     }
 
     @Test
-    void followerRejectsProposalsAndLinearizableReads() throws Exception {
+    void followerRejectsProposalsAndByDefaultLinearizableReads() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
         PipelineNode follower =
@@ -179,6 +179,29 @@ class ConsensusAgentTest {
         runSteps(3, true);
         assertThat(follower.responses)
                 .containsExactly("rejected 5 " + RequestSink.NOT_LEADER, "rejected 6 " + RequestSink.NOT_LEADER);
+    }
+
+    @Test
+    void followerServesALinearizableReadOnlyAfterApplyingItsIndex() throws Exception {
+        start(3);
+        PipelineNode leader = awaitLeader();
+        PipelineNode follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
+        follower.consensus.groups().at(0).allowFollowerReads(() -> true);
+        propose(leader, 1, "w");
+        for (int ms = 0; ms < 70; ms++, nowNs += MS) {
+            if (ms == 10 || ms == 60) {
+                read(follower, ms, ReadConsistency.LINEARIZABLE, 0);
+            }
+            follower.consensus.doWork();
+            for (PipelineNode node : nodes) {
+                if (node != follower) {
+                    node.step(true);
+                }
+            }
+        }
+        assertThat(follower.responses).containsExactly("rejected 10 " + RequestSink.INDEX_NOT_REACHED);
+        runSteps(3, true);
+        assertThat(follower.responses).endsWith("ready r60 at " + leader.applied.get());
     }
 
     @Test

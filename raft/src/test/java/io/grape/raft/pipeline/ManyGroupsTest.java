@@ -10,6 +10,8 @@ import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.ReadIndexRequestDecoder;
+import io.grape.codecs.sbe.ReadIndexResponseDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
@@ -188,6 +190,8 @@ class ManyGroupsTest {
                     VoteReplyDecoder.groupIdEncodingOffset(),
                     AppendEntriesDecoder.groupIdEncodingOffset(),
                     AppendReplyDecoder.groupIdEncodingOffset(),
+                        ReadIndexRequestDecoder.groupIdEncodingOffset(),
+                        ReadIndexResponseDecoder.groupIdEncodingOffset(),
                     TimeoutNowDecoder.groupIdEncodingOffset(),
                     InstallSnapshotDecoder.groupIdEncodingOffset(),
                     InstallSnapshotReplyDecoder.groupIdEncodingOffset()

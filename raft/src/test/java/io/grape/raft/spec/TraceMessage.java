@@ -6,6 +6,8 @@ import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.ReadIndexRequestDecoder;
+import io.grape.codecs.sbe.ReadIndexResponseDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
@@ -74,9 +76,12 @@ public record TraceMessage(String operator, List<String> arguments) {
                 : new TraceMessage("Heartbeat", from, to, term, index, indexTerm);
     }
 
-    /** Returns whether the message belongs to the identity handshake, which the specification does not model. */
-    static boolean isIdentityExchange(DirectBuffer buffer, int offset) {
-        return new MessageHeaderDecoder().wrap(buffer, offset).templateId() == IdentityExchangeDecoder.TEMPLATE_ID;
+    /** Returns whether the message belongs to the identity handshake or to a read, which change no modeled state. */
+    static boolean isIgnored(DirectBuffer buffer, int offset) {
+        int templateId = new MessageHeaderDecoder().wrap(buffer, offset).templateId();
+        return templateId == IdentityExchangeDecoder.TEMPLATE_ID
+                || templateId == ReadIndexRequestDecoder.TEMPLATE_ID
+                || templateId == ReadIndexResponseDecoder.TEMPLATE_ID;
     }
 
     /** Decodes a message, or returns null if the specification does not model its type. */

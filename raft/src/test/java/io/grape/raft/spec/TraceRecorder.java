@@ -121,7 +121,7 @@ public final class TraceRecorder {
 
         @Override
         public void received(DirectBuffer message, int offset, int length) {
-            if (TraceMessage.isIdentityExchange(message, offset)) {
+            if (TraceMessage.isIgnored(message, offset)) {
                 return;
             }
             TraceMessage decoded = TraceMessage.decode(nodeId, message, offset);
@@ -131,7 +131,7 @@ public final class TraceRecorder {
 
         @Override
         public void sent(int toNodeId, DirectBuffer message, int offset, int length) {
-            if (TraceMessage.isIdentityExchange(message, offset)) {
+            if (TraceMessage.isIgnored(message, offset)) {
                 return;
             }
             TraceMessage decoded = TraceMessage.decode(toNodeId, message, offset);

@@ -163,13 +163,14 @@ final class SeedRunner {
     private void printSummary(String verdict, RunStats total) {
         out.printf(
                 Locale.ROOT,
-                "%s: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, "
+                "%s: %,d log entries, %,d acknowledged writes, %,d responses, %,d follower reads, %,d elections, "
                         + "%,d node starts, %,d snapshots installed, %,d migrations committed, "
                         + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults, %,d edits verified%n",
                 verdict,
                 total.committed(),
                 total.acknowledged(),
                 total.operations(),
+                total.followerReads(),
                 total.elections(),
                 total.starts(),
                 total.installedSnapshots(),

@@ -3,6 +3,7 @@ package io.grape.simulation.node;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.ReadIndexResponseEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
@@ -45,7 +46,18 @@ final class BugInjector implements NodeStreams {
 
     @Override
     public int pollRaft(MessageHandler handler, int limit) {
-        return streams.pollRaft(handler, limit);
+        return streams.pollRaft(
+                (buffer, offset, length, stream) -> {
+                    if (defect == Defect.FOLLOWER_IGNORES_READ_INDEX
+                            && header.wrap(buffer, offset).templateId() == ReadIndexResponseEncoder.TEMPLATE_ID) {
+                        var message = new UnsafeBuffer(buffer, offset, length);
+                        int field = BODY_OFFSET + ReadIndexResponseEncoder.readIndexEncodingOffset();
+                        long readIndex = message.getLong(field, ByteOrder.LITTLE_ENDIAN);
+                        message.putLong(field, Math.min(readIndex, 0), ByteOrder.LITTLE_ENDIAN);
+                    }
+                    return handler.onMessage(buffer, offset, length, stream);
+                },
+                limit);
     }
 
     @Override

@@ -16,6 +16,8 @@ public enum Defect {
     REPLY_BEFORE_COMMIT,
     /** Any node serves linearizable reads from its local state. */
     STALE_READS,
+    /** A follower serves a linearizable read once the leader responds, without waiting for the read index. */
+    FOLLOWER_IGNORES_READ_INDEX,
     /** A replica skips one entry in a hundred. */
     SKIPPED_APPLY,
     /** An update that is resent to a new leader is applied again. */

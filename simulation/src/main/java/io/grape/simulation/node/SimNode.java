@@ -57,6 +57,7 @@ public final class SimNode {
     private long wipes;
     private long pausedUntilNs;
     private @Nullable NodeProcess process;
+    private long earlierFollowerReads;
 
     /**
      * Creates a stopped node.
@@ -126,6 +127,7 @@ public final class SimNode {
      * @param powerLoss true for a power loss, false for a process kill, which preserves the page cache
      */
     public void crash(boolean powerLoss) {
+        earlierFollowerReads = followerReads();
         process = null;
         environment.stores().discardAll();
         if (state == State.UP) {
@@ -271,6 +273,17 @@ public final class SimNode {
     /** Returns the incarnation number, which increases with every start attempt. */
     public long incarnation() {
         return incarnation;
+    }
+
+    /** Returns the number of linearizable reads that the node's replicas have confirmed as followers. */
+    public long followerReads() {
+        if (process == null) {
+            return earlierFollowerReads;
+        }
+        return earlierFollowerReads
+                + process.replicas.of(0).stream()
+                        .mapToLong(replica -> replica.raft().counters().followerReads())
+                        .sum();
     }
 
     /** Returns the number of snapshots installed from peers. */

@@ -144,7 +144,8 @@ final class DocumentWorkload {
 
     private void send(boolean isWrite, int groupId, ReplyHandler handler, ToIntFunction<MutableDirectBuffer> encoder) {
         RequestSlot slot = core.acquire(0);
-        core.submit(slot, encoder.applyAsInt(slot.buffer()), isWrite, RequestSlot.LEADER, groupId, handler, timeoutNs);
+        int target = isWrite ? RequestSlot.LEADER : RequestSlot.BEST_REPLICA;
+        core.submit(slot, encoder.applyAsInt(slot.buffer()), isWrite, target, groupId, handler, timeoutNs);
     }
 
     private ReplyHandler expect(Consumer<DirectBuffer> onSuccess) {

@@ -343,7 +343,9 @@ public final class SimClient {
     }
 
     private int target(Consistency consistency) {
-        return consistency == Consistency.LINEARIZABLE ? RequestSlot.LEADER : random.nextInt(nodes);
+        // The client avoids lagging replicas, so some linearizable reads must be forced upon them.
+        boolean isRouted = consistency == Consistency.LINEARIZABLE && (isWorkloadStopped || random.nextInt(4) > 0);
+        return isRouted ? RequestSlot.BEST_REPLICA : random.nextInt(nodes);
     }
 
     private void submit(

@@ -378,7 +378,10 @@ public final class ClientRequest {
         return node == RequestSlot.ANY_NODE ? this : toNode(node);
     }
 
-    /** Sets a read's consistency level. Linearizable reads, the default, go to the leader and others to any replica. */
+    /**
+     * Sets a read's consistency level. Linearizable reads of points are spread over the replicas. Other linearizable
+     * requests go to the leader, because successive calls depend on the state of one replica, such as its indexing backlog.
+     */
     @HotPath
     public ClientRequest withConsistency(Consistency level) {
         consistency = Objects.requireNonNull(level, "consistency");
@@ -386,7 +389,10 @@ public final class ClientRequest {
             short value = encode(level).value();
             buffer.putByte(operation().offsetOf(RequestField.CONSISTENCY), (byte) value);
         }
-        return toNode(level.kind() == Consistency.Kind.LINEARIZABLE ? RequestSlot.LEADER : RequestSlot.ANY_NODE);
+        if (level.kind() != Consistency.Kind.LINEARIZABLE) {
+            return toNode(RequestSlot.ANY_NODE);
+        }
+        return toNode(operation().isSheddable() ? RequestSlot.BEST_REPLICA : RequestSlot.LEADER);
     }
 
     /**

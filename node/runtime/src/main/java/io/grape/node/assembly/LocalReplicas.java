@@ -3,6 +3,7 @@ package io.grape.node.assembly;
 import com.lmax.disruptor.Sequence;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
+import io.grape.codecs.FeatureVersion;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
@@ -90,7 +91,7 @@ public final class LocalReplicas {
      * Creates an empty set.
      *
      * @param journals the recovered journal of each pipeline
-     * @param seeds supplies the seed of each group's election timeouts, on any pipeline thread
+     * @param seeds supplies the seed of each group's election timeouts and read request ids, on any pipeline thread
      */
     public LocalReplicas(
             AssemblySettings settings,
@@ -167,6 +168,7 @@ public final class LocalReplicas {
                 stored.trace());
         GroupSlot slot = tables.get(layout.pipelineOf(groupId))
                 .add(journalOf(groupId), raft, new Sequence(stored.snapshots().index()));
+        slot.allowFollowerReads(() -> stored.state().featureVersion() >= FeatureVersion.RELEASE_0_3);
         long minReadIndex = groups == null ? 0 : log.repairThrough();
         var replica = new Replica(
                 new HostedGroup(groupId, stored.state(), slot::appliedIndex, slot.status(), digests, minReadIndex),

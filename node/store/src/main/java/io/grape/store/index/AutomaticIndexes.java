@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
@@ -68,6 +69,9 @@ final class AutomaticIndexes {
 
     /** The time at which each chosen field was last used. Copied on write. */
     private volatile Map<FieldKey, AtomicLong> lastUseNs = Map.of();
+
+    /** The indexes that local filters have used or asked for since {@link #drainDemand}. */
+    private final Set<FieldKey> demand = ConcurrentHashMap.newKeySet();
 
     private volatile Set<FieldKey> adopted = Set.of();
     private @Nullable CollectionSchema schema;
@@ -133,6 +137,41 @@ final class AutomaticIndexes {
 
     /** Records that an index was useful, and returns whether it is among the {@link #fields}. */
     boolean recordUse(FieldKey field) {
+        boolean isChosen = refresh(field);
+        if (isChosen) {
+            recordDemand(field);
+        }
+        return isChosen;
+    }
+
+    private void recordDemand(FieldKey field) {
+        if (!demand.contains(field) && demand.size() < MAX_CANDIDATES) {
+            demand.add(field);
+        }
+    }
+
+    /**
+     * Returns the indexes that local filters have needed since the last call. Adoption does not count, or replicas would
+     * keep each other's indexes from ever becoming idle.
+     */
+    Set<FieldKey> drainDemand() {
+        Set<FieldKey> drained = Set.copyOf(demand);
+        demand.removeAll(drained);
+        return drained;
+    }
+
+    /** Keeps or builds the indexes that another replica needs, as far as the limit allows. */
+    void addDemand(Collection<FieldKey> fields) {
+        // Refresh first, so that a new index cannot replace one that is still needed.
+        fields.forEach(this::refresh);
+        for (FieldKey field : fields) {
+            if (!lastUseNs.containsKey(field)) {
+                add(field);
+            }
+        }
+    }
+
+    private boolean refresh(FieldKey field) {
         AtomicLong usedNs = lastUseNs.get(field);
         long nowNs = clock.nanoTime();
         // Rare writes keep the cache line shared between the query workers.
@@ -154,6 +193,7 @@ final class AutomaticIndexes {
                         && !isSuperseded(field)
                         && field.path().toString().length() <= MAX_PATH_LENGTH
                         && candidates.merge(field, Math.min(rows, size), Long::sum) >= SCANS_PER_INDEX * size) {
+                    recordDemand(field);
                     add(field);
                 }
                 if (candidates.size() > MAX_CANDIDATES) {
@@ -169,18 +209,12 @@ final class AutomaticIndexes {
      */
     void adopt(Collection<FieldKey> fields) {
         lastUseNs.forEach((field, usedNs) -> {
-            if (fields.contains(field)) {
-                recordUse(field);
-            } else if (adopted.contains(field)) {
+            if (!fields.contains(field) && adopted.contains(field)) {
                 usedNs.set(clock.nanoTime() - MIN_IDLE_NS);
             }
         });
         adopted = Set.copyOf(fields);
-        for (FieldKey field : fields) {
-            if (!lastUseNs.containsKey(field)) {
-                add(field);
-            }
-        }
+        addDemand(fields);
     }
 
     void close(boolean save) {

@@ -7,9 +7,11 @@ import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -55,15 +57,32 @@ public final class StoreIndex {
 
     /** Returns the list of automatic indexes for {@link #adoptAutomatic(byte[])}, or no bytes if there are none. */
     public byte[] encodeAutomatic() {
-        Set<FieldKey> fields = automaticFields();
+        return encode(automaticFields());
+    }
+
+    /** Like {@link #encodeAutomatic}, for the indexes that local filters have needed since the last call. */
+    public byte[] drainAutomaticDemand() {
+        return encode(automatic == null ? Set.of() : automatic.drainDemand());
+    }
+
+    private static byte[] encode(Set<FieldKey> fields) {
         return fields.isEmpty() ? new byte[0] : FieldListCodec.encode(fields);
     }
 
     /** Starts building the automatic indexes of another replica, up to this store's limit. Does no I/O. */
     public void adoptAutomatic(byte[] encoded) {
+        withPeerFields(encoded, AutomaticIndexes::adopt);
+    }
+
+    /** Keeps or starts building the indexes in another replica's {@link #drainAutomaticDemand}. Does no I/O. */
+    public void addAutomaticDemand(byte[] encoded) {
+        withPeerFields(encoded, AutomaticIndexes::addDemand);
+    }
+
+    private void withPeerFields(byte[] encoded, BiConsumer<AutomaticIndexes, Collection<FieldKey>> action) {
         try {
             if (automatic != null) {
-                automatic.adopt(FieldListCodec.decode(encoded));
+                action.accept(automatic, FieldListCodec.decode(encoded));
             }
         } catch (IOException ex) {
             // The list is only a hint, and a later release may send another format.

@@ -135,6 +135,30 @@ class AutomaticIndexesTest {
     }
 
     @Test
+    void followerReportsOnlyWhatItsOwnFiltersNeedEvenAtTheLimit() {
+        scanAndIndex(SOURCE + " or n = 1");
+        assertThat(fixture.automatic.drainDemand()).hasSize(2);
+        fixture.index.adoptAutomatic(fixture.index.encodeAutomatic());
+        assertThat(fixture.index.drainAutomaticDemand()).isEmpty();
+        count("n = 2");
+        scanAndIndex("first = true");
+        assertThat(fixture.automatic.drainDemand())
+                .extracting(field -> field.path().toString())
+                .containsExactlyInAnyOrder("first", "n");
+    }
+
+    @Test
+    void leaderKeepsAndBuildsWhatItsFollowersNeed() {
+        scanAndIndex(SOURCE + " or n = 1");
+        fixture.nowNs += AutomaticIndexes.MIN_IDLE_NS;
+        for (String path : List.of("n", "a", "b")) {
+            fixture.index.addAutomaticDemand(
+                    FieldListCodec.encode(List.of(new FieldKey(PayloadPath.parse(path), IndexType.FLOAT))));
+        }
+        assertThat(fixture.index.automaticPaths()).containsExactly("a", "n");
+    }
+
+    @Test
     void buildingLeavesOtherIndexesUsable() {
         fixture.define(IndexFixture.BASE_SCHEMA.withIndex("first", IndexType.BOOL));
         fixture.task.run();

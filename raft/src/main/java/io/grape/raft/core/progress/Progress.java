@@ -27,6 +27,7 @@ public final class Progress {
     private long lastAppendNs;
     private long lastContactNs;
     private long commitSent;
+    private boolean isCommitRequested;
     private long readIdAcked;
     private long ackedRequestSentNs;
     private long storageId;
@@ -326,6 +327,17 @@ public final class Progress {
     /** Records the commit index sent to the peer. */
     public void commitSent(long commitIndex) {
         commitSent = Math.max(commitSent, commitIndex);
+        isCommitRequested = false;
+    }
+
+    /** Records that reads on the peer are waiting for the commit index. */
+    public void onCommitRequested() {
+        isCommitRequested = true;
+    }
+
+    /** Returns whether the peer has asked for the commit index since it was last sent. */
+    public boolean isCommitRequested() {
+        return isCommitRequested;
     }
 
     /** Sets whether the peer reported that its state machine is lagging. */

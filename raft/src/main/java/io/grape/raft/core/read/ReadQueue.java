@@ -14,9 +14,13 @@ public final class ReadQueue {
     /** Placeholder index for a read that arrived before the leader's first commit in its term. */
     public static final long UNASSIGNED_INDEX = -1;
 
+    /** The origin of a read that this replica will serve itself. */
+    public static final int LOCAL = -1;
+
     private static final int INITIAL_CAPACITY = 16;
 
     private final int capacity;
+    private long[] origins;
     private long[] tokens;
     private long[] indices;
     private long[] rounds;
@@ -32,6 +36,7 @@ public final class ReadQueue {
     public ReadQueue(int capacity) {
         this.capacity = capacity;
         int initialCapacity = Math.min(capacity, INITIAL_CAPACITY);
+        origins = new long[initialCapacity];
         tokens = new long[initialCapacity];
         indices = new long[initialCapacity];
         rounds = new long[initialCapacity];
@@ -45,6 +50,12 @@ public final class ReadQueue {
      */
     @HotPath
     public boolean add(long token, long index) {
+        return add(LOCAL, token, index);
+    }
+
+    /** Like {@link #add(long, long)}, for a request from the follower with the node id {@code origin}. */
+    @HotPath
+    public boolean add(int origin, long token, long index) {
         if (count == capacity) {
             return false;
         }
@@ -52,6 +63,7 @@ public final class ReadQueue {
             grow();
         }
         int slot = (head + count) % tokens.length;
+        origins[slot] = origin;
         tokens[slot] = token;
         indices[slot] = index;
         rounds[slot] = currentRound + 1;
@@ -61,6 +73,7 @@ public final class ReadQueue {
 
     private void grow() {
         int newCapacity = Math.min(capacity, 2 * tokens.length);
+        origins = copyInOrder(origins, newCapacity);
         tokens = copyInOrder(tokens, newCapacity);
         indices = copyInOrder(indices, newCapacity);
         rounds = copyInOrder(rounds, newCapacity);
@@ -109,6 +122,11 @@ public final class ReadQueue {
     /** Returns the number of pending reads. */
     public int count() {
         return count;
+    }
+
+    /** Returns the node that will serve the oldest read, or {@link #LOCAL}. */
+    public int origin() {
+        return (int) origins[head];
     }
 
     /** Returns the oldest read's token. */
