@@ -57,7 +57,9 @@ class ShardHashTest {
             int collectionId = random.nextInt();
             long idHigh = random.nextLong() >> random.nextInt(64);
             long idLow = random.nextLong() >> random.nextInt(64);
-            assertThat(ShardHash.hash(collectionId, idHigh, idLow)).isEqualTo(reference(collectionId, idHigh, idLow));
+            boolean isByKey = collectionId >> 29 == 1;
+            assertThat(ShardHash.hash(collectionId, idHigh, idLow))
+                    .isEqualTo(reference(collectionId, isByKey ? idHigh >> 10 << 10 : idHigh, isByKey ? 0 : idLow));
         }
     }
 

@@ -25,6 +25,7 @@ import io.grape.vectors.query.WorkMeter;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -119,8 +120,8 @@ final class UpdateTask implements EntryTask {
         if (scans.hasNext()) {
             CompiledBatch.Scan scan = scans.next();
             StoredIds key = scan.key();
-            if (key == null) {
-                addCandidates(scan.filter());
+            if (key == null || scan.maxPoints() == Integer.MAX_VALUE) {
+                addCandidates(scan.filter(), key);
             } else {
                 addFirstPoints(key, scan.maxPoints());
             }
@@ -138,11 +139,11 @@ final class UpdateTask implements EntryTask {
     }
 
     /** An index only narrows the rows to test, so its progress cannot affect the result. */
-    private void addCandidates(Filter filter) {
+    private void addCandidates(Filter filter, @Nullable StoredIds key) {
         CollectionStore store = collection.store();
         try (PayloadSearcher searcher =
                 store.payloadIndex().searcher(store.writerView(), collection.schema(), WorkMeter.UNLIMITED)) {
-            RowSelection selection = searcher.select(filter);
+            RowSelection selection = (key == null ? searcher : searcher.withinKeys(List.of(key))).select(filter);
             candidateRows.or(selection.scanCandidates());
             usedIndexes.addAll(selection.indexes());
         }
