@@ -3,6 +3,7 @@ package io.grape.model.query;
 import io.grape.model.Checks;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.ShardKey;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
@@ -16,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param payload the selected payload fields; empty if none were selected
  * @param vectors the selected vectors, by name
  * @param orderValue the Long, BigInteger or Double that the read is ordered by, in epoch microseconds for a datetime; or null
+ * @param shardKey the point's shard key; null unless the collection has custom sharding
  */
 public record Hit(
         PointId id,
@@ -23,10 +25,22 @@ public record Hit(
         float score,
         ObjectNode payload,
         Map<String, Vector> vectors,
-        @Nullable Number orderValue) {
+        @Nullable Number orderValue, @Nullable ShardKey shardKey) {
     public Hit {
         vectors = Checks.sorted(vectors);
     }
+
+    /** Creates a hit without a shard key. */
+    public Hit(
+        PointId id,
+        long version,
+        float score,
+        ObjectNode payload,
+        Map<String, Vector> vectors,
+        @Nullable Number orderValue) {
+        this(id, version, score, payload, vectors, orderValue, null);
+    }
+
     /** Returns the default dense vector; throws {@link IllegalStateException} if the hit does not carry it. */
     public float[] vector() {
         return vector(Vector.DEFAULT_NAME);
@@ -41,16 +55,16 @@ public record Hit(
     }
     /** Returns a copy with the given score. */
     public Hit score(float score) {
-        return new Hit(id, version, score, payload, vectors, orderValue);
+        return new Hit(id, version, score, payload, vectors, orderValue, shardKey);
     }
 
     /** Returns a copy with the given payload. */
     public Hit payload(ObjectNode payload) {
-        return new Hit(id, version, score, payload, vectors, orderValue);
+        return new Hit(id, version, score, payload, vectors, orderValue, shardKey);
     }
 
     /** Returns a copy with the given vectors. */
     public Hit vectors(Map<String, Vector> vectors) {
-        return new Hit(id, version, score, payload, vectors, orderValue);
+        return new Hit(id, version, score, payload, vectors, orderValue, shardKey);
     }
 }

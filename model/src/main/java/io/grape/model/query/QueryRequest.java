@@ -7,6 +7,7 @@ import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.schema.CollectionSchema;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param withPayload payload fields to return
  * @param withVectors vectors to return
  * @param lookupFrom where point ids in the query are resolved; null for this collection and {@code using}
+ * @param shardKey the shard keys to read; null for those of the client's view, which by default are all; unused in a prefetch
  */
 public record QueryRequest(
         Query query,
@@ -48,7 +50,7 @@ public record QueryRequest(
         int offset,
         PayloadSelector withPayload,
         VectorSelector withVectors,
-        @Nullable LookupFrom lookupFrom) {
+        @Nullable LookupFrom lookupFrom, @Nullable ShardKeySelector shardKey) {
     /** Default number of results of every kind of read. */
     public static final int DEFAULT_LIMIT = 10;
     /** Maximum nesting of prefetches. */
@@ -83,6 +85,23 @@ public record QueryRequest(
                     "RRF has " + rrf.weights().size() + " weights for " + prefetch.size()
                             + " prefetches; give one weight per prefetch");
         }
+    }
+
+    /** Creates a request that names no shard key. */
+    public QueryRequest(
+        Query query,
+        List<QueryRequest> prefetch,
+        String using,
+        Filter filter,
+        int ef,
+        boolean exact,
+        @Nullable Float scoreThreshold,
+        int limit,
+        int offset,
+        PayloadSelector withPayload,
+        VectorSelector withVectors,
+        @Nullable LookupFrom lookupFrom) {
+        this(query, prefetch, using, filter, ef, exact, scoreThreshold, limit, offset, withPayload, withVectors, lookupFrom, null);
     }
 
     /** Ranks by {@code query} the results of {@code prefetch}, or the whole collection if there is none. */
@@ -171,7 +190,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that ranks only the results of {@code stage}. */
@@ -192,7 +211,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that compares the named vector. */
@@ -209,7 +228,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy with its filter replaced. */
@@ -226,7 +245,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy with the given search breadth; larger values raise recall and latency. */
@@ -243,7 +262,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that is exact or approximate. */
@@ -260,7 +279,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that drops hits with a worse score. */
@@ -277,7 +296,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy with the given maximum number of hits. */
@@ -294,7 +313,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that skips the given number of hits. */
@@ -311,7 +330,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that returns the selected payload fields. */
@@ -328,7 +347,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that returns the selected vectors. */
@@ -345,7 +364,7 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
     }
 
     /** Returns a copy that resolves point ids elsewhere. */
@@ -362,7 +381,12 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom);
+                lookupFrom, shardKey);
+    }
+
+    /** Returns a copy that reads only the points of the selected shard keys. */
+    public QueryRequest shardKey(@Nullable ShardKeySelector shardKey) {
+        return new QueryRequest(query, prefetch, using, filter, ef, exact, scoreThreshold, limit, offset, withPayload, withVectors, lookupFrom, shardKey);
     }
 
     private static int countStages(List<QueryRequest> prefetch, int depth) {
