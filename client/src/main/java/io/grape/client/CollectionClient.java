@@ -37,7 +37,9 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.time.Duration;
@@ -225,7 +227,8 @@ public final class CollectionClient {
 
     /**
      * Reads one page of points, ordered across all groups. Pages share no snapshot: a scroll in id order returns
-     * exactly once each point that matches throughout it.
+     * exactly once each point that matches throughout it. If several of the selected shard keys have a point with an id, it
+     * returns only one of those points, because an offset could not tell them apart; see {@link #scrollAll}.
      *
      * @param request the filter, the first id and the page size
      * @return the points, and the offset of the next page
@@ -240,7 +243,8 @@ public final class CollectionClient {
     }
 
     /**
-     * Iterates over all matching points in id order, reading {@linkplain #scroll pages} on demand.
+     * Iterates over all matching points in id order, reading {@linkplain #scroll pages} on demand. Unlike a page, it
+     * includes every point of an id that several shard keys have.
      *
      * @param request the first page, which must not be ordered by a field
      * @return an iterable that starts a new scroll for each iterator; the iterators block and are not thread-safe
@@ -249,12 +253,37 @@ public final class CollectionClient {
         if (request.orderBy() != null) {
             throw ModelException.badRequest("scrollAll cannot order by a field; call scroll with start_from instead");
         }
+        // A page is followed by the first point of the next one, if there is one.
         return () -> Stream.iterate(
-                        scroll(request),
+                        readPage(request, null),
                         Objects::nonNull,
-                        page -> page.nextOffset() == null ? null : scroll(request.offset(page.nextOffset())))
-                .flatMap(page -> page.points().stream())
+                        page -> page.size() > request.limit() ? readPage(request, page.getLast().position()) : null)
+                .flatMap(page -> page.stream().limit(request.limit()))
+                .map(hit -> hit.toHit(request.withVectors()))
                 .iterator();
+    }
+
+    private List<StageHit> readPage(ScrollRequest request, @Nullable IdPosition from) {
+        return read(call -> call.coordinator().scrollEveryPoint(request, from));
+    }
+
+    /**
+     * Lists all shard keys of the collection, whichever keys this view selects. It reads them from every group in pages,
+     * so a key that is created or deleted meanwhile may or may not be listed.
+     *
+     * @return numbers, then strings, each ascending; empty without custom sharding
+     */
+    public List<ShardKey> shardKeys() {
+        return read(QueryCall::shardKeys);
+    }
+
+    /**
+     * Returns whether a shard key exists. Contacts only the key's group.
+     *
+     * @throws GrapeException with {@code BAD_REQUEST} unless the collection has custom sharding
+     */
+    public boolean hasShardKey(ShardKey key) {
+        return read(call -> call.coordinator().hasShardKey(key));
     }
 
     /** Counts all points. */
@@ -282,7 +311,7 @@ public final class CollectionClient {
      * cover only the points indexed so far.
      *
      * @param path path of the field
-     * @return the total across all groups, or 0 if the field has no index
+     * @return the total across all groups and shard keys, or 0 if the field has no index
      */
     public long indexedPoints(String path) {
         return read(call -> call.coordinator().indexedPoints(path));

@@ -1,5 +1,7 @@
 package io.grape.shards;
 
+import java.util.stream.IntStream;
+
 /**
  * Additive summary of a set of shards: a count and an order-independent hash.
  *
@@ -26,6 +28,11 @@ public record ShardCoverage(int count, long hash) {
     /** Returns the coverage of the shards that {@code table} assigns to a group. Does not allocate. */
     public static ShardCoverage of(ShardTable table, int groupId) {
         return table.coverageOf(groupId);
+    }
+
+    /** Returns the coverage of distinct shards. */
+    public static ShardCoverage of(IntStream shards) {
+        return shards.mapToObj(NONE::with).reduce(NONE, ShardCoverage::plus);
     }
 
     /** Hashes one shard with the SplitMix64 finalizer (Steele, Lea and Flood, 2014). */

@@ -3,12 +3,14 @@ package io.grape.model.json;
 import io.grape.model.Checks;
 import io.grape.model.Datetimes;
 import io.grape.model.Vector;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.LookupFrom;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -40,8 +42,9 @@ public final class QueryCodec {
         LookupFrom lookup = request.lookupFrom();
         if (lookup != null) {
             Trees.putIfPresent(
-                    tree.putObject("lookup_from").put("collection", lookup.collection()), "vector", lookup.vector());
+                    putShardKey(tree.putObject("lookup_from"), lookup.shardKey()).put("collection", lookup.collection()), "vector", lookup.vector());
         }
+        putShardKey(tree, request.shardKey());
         Trees.putIfPresent(tree, "score_threshold", request.scoreThreshold());
         return putSelectors(
                 FilterCodec.put(tree, "filter", request.filter()), request.withPayload(), request.withVectors());
@@ -144,6 +147,15 @@ public final class QueryCodec {
         return selector.names().isEmpty() ? Trees.scalar(selector.all()) : Trees.array(selector.names(), Trees::scalar);
     }
 
+    /** Adds {@code shard_key} to a request unless the selector is null, and returns the request. */
+    public static ObjectNode putShardKey(ObjectNode tree, @Nullable ShardKeySelector selector) {
+        return selector == null ? tree : tree.set("shard_key", ShardKeyCodec.encodeSelector(selector));
+    }
+
+    static @Nullable ShardKeySelector shardKey(Input request) {
+        return request.get("shard_key").orNull(ShardKeyCodec::selector);
+    }
+
     static ObjectNode putSelectors(ObjectNode tree, PayloadSelector payload, VectorSelector vectors) {
         return tree.set("with_payload", encodePayloadSelector(payload))
                 .set("with_vector", encodeVectorSelector(vectors));
@@ -183,7 +195,7 @@ public final class QueryCodec {
     }
 
     private static QueryRequest request(Input in, Query query, List<QueryRequest> prefetch, int limit) {
-        Input params = in.withoutShardKey().get("params");
+        Input params = in.get("params");
         if (params.isPresent()) {
             params.refuse("idf", "IDF is always computed over the whole collection");
         }
@@ -199,13 +211,15 @@ public final class QueryCodec {
                 in.get("offset").or(0, Input::count),
                 withPayload(in, PayloadSelector.NONE),
                 withVectors(in),
-                in.get("lookup_from").orNull(QueryCodec::lookupFrom));
+                in.get("lookup_from").orNull(QueryCodec::lookupFrom),
+                shardKey(in));
     }
 
     private static LookupFrom lookupFrom(Input in) {
         return new LookupFrom(
-                in.withoutShardKey().get("collection").string(),
-                in.get("vector").orNull(Input::string));
+                in.get("collection").string(),
+                in.get("vector").orNull(Input::string),
+                shardKey(in));
     }
 
     private static Query query(Input tagged) {

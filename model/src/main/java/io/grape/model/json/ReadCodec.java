@@ -2,6 +2,7 @@ package io.grape.model.json;
 
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.GroupsRequest;
 import io.grape.model.query.MatrixRequest;
@@ -9,6 +10,7 @@ import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -19,22 +21,23 @@ public final class ReadCodec {
     /** Encodes a retrieval by id. */
     public static ObjectNode encodeRetrieve(RetrieveRequest request) {
         return QueryCodec.putSelectors(
-                Trees.object("ids", Trees.array(request.ids(), PointCodec::encodeId)),
+                QueryCodec.putShardKey(Trees.object("ids", Trees.array(request.ids(), PointCodec::encodeId)), request.shardKey()),
                 request.withPayload(),
                 request.withVectors());
     }
     /** Decodes a retrieval by id. */
     public static RetrieveRequest decodeRetrieve(JsonNode tree) {
-        Input in = Input.request(tree);
+        Input in = Input.of(tree);
         return new RetrieveRequest(
                 in.get("ids").list(PointCodec::id),
                 QueryCodec.withPayload(in, PayloadSelector.ALL),
-                QueryCodec.withVectors(in));
+                QueryCodec.withVectors(in),
+                QueryCodec.shardKey(in));
     }
     /** Encodes a scroll. */
     public static ObjectNode encodeScroll(ScrollRequest request) {
         ObjectNode tree =
-                FilterCodec.put(Trees.object(), "filter", request.filter()).put("limit", request.limit());
+                FilterCodec.put(QueryCodec.putShardKey(Trees.object(), request.shardKey()), "filter", request.filter()).put("limit", request.limit());
         if (request.offset() != null) {
             tree.set("offset", PointCodec.encodeId(request.offset()));
         }
@@ -45,44 +48,50 @@ public final class ReadCodec {
     }
     /** Decodes a scroll. */
     public static ScrollRequest decodeScroll(JsonNode tree) {
-        Input in = Input.request(tree);
+        Input in = Input.of(tree);
         return new ScrollRequest(
                 FilterCodec.filter(in.get("filter")),
                 in.get("offset").orNull(PointCodec::id),
                 QueryCodec.limit(in),
                 in.get("order_by").orNull(QueryCodec::orderBy),
                 QueryCodec.withPayload(in, PayloadSelector.ALL),
-                QueryCodec.withVectors(in));
+                QueryCodec.withVectors(in),
+                QueryCodec.shardKey(in));
     }
-    /** Decodes a count request to its filter. Counts are always exact. */
+    /** Decodes a count request to its filter; the caller must also apply {@link #decodeShardKey}. Counts are always exact. */
     public static Filter decodeCount(JsonNode tree) {
-        return FilterCodec.filter(Input.request(tree).get("filter"));
+        return FilterCodec.filter(Input.of(tree).get("filter"));
+    }
+    /** Decodes the {@code shard_key} of a request, or returns null if it has none. */
+    public static @Nullable ShardKeySelector decodeShardKey(JsonNode tree) {
+        return QueryCodec.shardKey(Input.of(tree));
     }
     /** Encodes a facet request. */
     public static ObjectNode encodeFacet(FacetRequest request) {
-        return FilterCodec.put(Trees.object("key", Trees.scalar(request.key())), "filter", request.filter())
+        return FilterCodec.put(QueryCodec.putShardKey(Trees.object("key", Trees.scalar(request.key())), request.shardKey()), "filter", request.filter())
                 .put("limit", request.limit());
     }
     /** Decodes a facet request. */
     public static FacetRequest decodeFacet(JsonNode tree) {
-        Input in = Input.request(tree);
-        return new FacetRequest(in.get("key").path(), FilterCodec.filter(in.get("filter")), QueryCodec.limit(in));
+        Input in = Input.of(tree);
+        return new FacetRequest(in.get("key").path(), FilterCodec.filter(in.get("filter")), QueryCodec.limit(in), QueryCodec.shardKey(in));
     }
     /** Encodes a matrix request. */
     public static ObjectNode encodeMatrix(MatrixRequest request) {
-        return FilterCodec.put(Trees.object(), "filter", request.filter())
+        return FilterCodec.put(QueryCodec.putShardKey(Trees.object(), request.shardKey()), "filter", request.filter())
                 .put("sample", request.sample())
                 .put("limit", request.limit())
                 .put("using", request.using());
     }
     /** Decodes a matrix request. */
     public static MatrixRequest decodeMatrix(JsonNode tree) {
-        Input in = Input.request(tree);
+        Input in = Input.of(tree);
         return new MatrixRequest(
                 in.get("sample").or(10, Input::count),
                 in.get("limit").or(3, Input::count),
                 in.get("using").or(Vector.DEFAULT_NAME, Input::string),
-                FilterCodec.filter(in.get("filter")));
+                FilterCodec.filter(in.get("filter")),
+                QueryCodec.shardKey(in));
     }
     /** Encodes a grouped query. */
     public static ObjectNode encodeGroups(GroupsRequest request) {

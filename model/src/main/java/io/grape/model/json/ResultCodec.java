@@ -39,6 +39,9 @@ public final class ResultCodec {
         if (!hit.vectors().isEmpty() || !withVectors.equals(VectorSelector.NONE)) {
             tree.set("vector", PointCodec.encodeVectors(hit.vectors()));
         }
+        if (hit.shardKey() != null) {
+            tree.set("shard_key", ShardKeyCodec.encodeKey(hit.shardKey()));
+        }
         return Trees.putIfPresent(tree, "order_value", hit.orderValue());
     }
     /** Decodes a scored point. */
@@ -50,7 +53,8 @@ public final class ResultCodec {
                 in.get("score").float32(),
                 in.get("payload").payloadOrEmpty(),
                 in.get("vector").or(Map.of(), PointCodec::vectors),
-                in.get("order_value").orNull(Input::exactNumber));
+                in.get("order_value").orNull(Input::exactNumber),
+                in.get("shard_key").orNull(ShardKeyCodec::key));
     }
     /** Encodes {@code {hits: [{value, count}]}}. */
     public static ObjectNode encodeFacets(List<FacetCount> counts) {

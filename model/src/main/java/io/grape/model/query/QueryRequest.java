@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param withPayload payload fields to return
  * @param withVectors vectors to return
  * @param lookupFrom where point ids in the query are resolved; null for this collection and {@code using}
- * @param shardKey the shard keys to read; null for those of the client's view, which by default are all; unused in a prefetch
+ * @param shardKey the shard keys to read; null for those of the client's view, which by default are all; only the outermost query has them
  */
 public record QueryRequest(
         Query query,
@@ -79,6 +79,9 @@ public record QueryRequest(
         reject(
                 prefetch.stream().anyMatch(stage -> stage.offset != 0),
                 "a prefetch cannot have an offset; set it on the outermost query");
+        reject(
+                prefetch.stream().anyMatch(stage -> stage.shardKey != null),
+                "a prefetch cannot have a shard key; set it on the outermost query");
         if (query instanceof Query.Rrf rrf && !rrf.weights().isEmpty()) {
             reject(
                     rrf.weights().size() != prefetch.size(),

@@ -34,7 +34,7 @@ public final class Ranking {
     }
 
     /** Returns the order by score, best first, and ties by id. */
-    public static <T> Comparator<T> byScore(boolean isAscending, ToDoubleFunction<T> score, Function<T, PointId> id) {
+    public static <T, I extends Comparable<I>> Comparator<T> byScore(boolean isAscending, ToDoubleFunction<T> score, Function<T, I> id) {
         return (a, b) -> {
             double left = score.applyAsDouble(a);
             double right = score.applyAsDouble(b);
@@ -51,11 +51,11 @@ public final class Ranking {
         if (stage.request().query() instanceof Query.OrderBy orderBy) {
             Comparator<StageHit> byValue =
                     Comparator.comparing(hit -> Objects.requireNonNull(hit.orderValue()), Scalars::compare);
-            return (orderBy.descending() ? byValue.reversed() : byValue).thenComparing(StageHit::id);
+            return (orderBy.descending() ? byValue.reversed() : byValue).thenComparing(StageHit::position);
         }
         return stage.request().query() instanceof Query.Sample
-                ? byScore(false, hit -> priorityOf(hit, stage.seed()), StageHit::id)
-                : byScore(isAscending(metric), StageHit::score, StageHit::id);
+                ? byScore(false, hit -> priorityOf(hit, stage.seed()), StageHit::position)
+                : byScore(isAscending(metric), StageHit::score, StageHit::position);
     }
 
     /**

@@ -1,8 +1,11 @@
 package io.grape.model.stage;
 
+import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.QueryRequest;
 import java.util.LinkedHashMap;
@@ -15,28 +18,65 @@ public sealed interface Stage {
     /** Maximum number of stages in one request. */
     int MAX_PER_REQUEST = 256;
 
+    /** Returns the shard keys that the stage reads, or null for the whole collection. */
+    default @Nullable ShardKeySelector shardKey() {
+        return null;
+    }
+
+    /** Returns {@link #shardKey} as a list; throws {@link ModelException} if a fallback has not been resolved. */
+    default @Nullable List<ShardKey> namedKeys() {
+        ShardKeySelector selector = shardKey();
+        if (selector instanceof ShardKeySelector.WithFallback) {
+            throw ModelException.badRequest("a group cannot choose a fallback shard key; resolve it in the client");
+        }
+        return selector instanceof ShardKeySelector.Keys named ? named.keys() : null;
+    }
+
+    /** Returns the error for a stage that names shard keys in a collection without them. */
+    static ModelException needsCustomSharding() {
+        return ModelException.badRequest(
+                "the request has a shard_key, but the collection does not have custom sharding; remove the key");
+    }
+
     /**
      * Finds a group's best points. Answered by {@link StageResult.Points}, or by {@link StageResult.Statistics} if
      * the vector is weighted by IDF, the stage has no statistics and the group owns only some of the shards.
      *
      * @param request a query without point ids as inputs, fusion, MMR or offset; its prefetches are not run
-     * @param prefetched the scores by id from each prefetch; unless there are none, only these points are ranked
-     * @param from inclusive first id of a query in id order, or null
+     * @param prefetched the scores by stored id from each prefetch; unless there are none, only these points are ranked.
+     *     A query in id order has no prefetches, and lists here the application's ids to retrieve.
+     * @param from inclusive first position of a query in id order, or null
      * @param seed determines the order of a sample
      * @param groupBy path of the keys to return with each hit, or null
      * @param statistics the sum of all groups' statistics, or null
      * @param grouping replaces the request's limit with a limit per key, or null; needs {@code groupBy} and feature
      *     version 3. If it lists no keys, only the best hit of each returned key is guaranteed, unless the plan is exact.
+     * @param restriction limits the ranked points in addition to the filter, or null; needs feature version 3
+     * @param distinctIds whether a query in id order returns only the first of the points that share an id
      */
     record Points(
             QueryRequest request,
             List<Map<PointId, Float>> prefetched,
-            @Nullable PointId from,
+            @Nullable IdPosition from,
             long seed,
             @Nullable PayloadPath groupBy,
             StageResult.@Nullable Statistics statistics,
-            @Nullable Grouping grouping)
+            @Nullable Grouping grouping,
+            @Nullable IdRestriction restriction,
+            boolean distinctIds)
             implements Stage {
+        /** Creates a stage without a restriction, which may return an id once per shard key. */
+        public Points(
+                QueryRequest request,
+                List<Map<PointId, Float>> prefetched,
+                @Nullable IdPosition from,
+                long seed,
+                @Nullable PayloadPath groupBy,
+                StageResult.@Nullable Statistics statistics,
+                @Nullable Grouping grouping) {
+            this(request, prefetched, from, seed, groupBy, statistics, grouping, null, false);
+        }
+
         /** Ranks all points. */
         public static Points of(QueryRequest request) {
             return new Points(request, List.of(), null, 0, null, null, null);
@@ -49,19 +89,42 @@ public sealed interface Stage {
             return new Points(request, List.of(scores), null, 0, null, null, null);
         }
 
-        /** Returns a copy that reads up to {@code limit} points from the given id on. */
-        public Points page(@Nullable PointId first, int limit) {
-            return new Points(request.limit(limit), prefetched, first, seed, groupBy, statistics, grouping);
+        /** Returns a copy that reads up to {@code limit} points from the given position on. */
+        public Points page(@Nullable IdPosition first, int limit) {
+            return new Points(request.limit(limit), prefetched, first, seed, groupBy, statistics, grouping, restriction, distinctIds);
         }
 
         /** Returns a copy with the statistics of the whole collection. */
         public Points statistics(StageResult.Statistics total) {
-            return new Points(request, prefetched, from, seed, groupBy, total, grouping);
+            return new Points(request, prefetched, from, seed, groupBy, total, grouping, restriction, distinctIds);
+        }
+
+        /** Returns a copy with {@link #distinctIds}. */
+        public Points distinct() {
+            return new Points(request, prefetched, from, seed, groupBy, statistics, grouping, restriction, true);
+        }
+
+        @Override
+        public @Nullable ShardKeySelector shardKey() {
+            return request.shardKey();
         }
     }
 
     /** Counts the matching points. */
-    record Count(Filter filter) implements Stage {}
+    record Count(Filter filter, @Nullable ShardKeySelector shardKey) implements Stage {
+        /** Counts in the whole collection. */
+        public Count(Filter filter) {
+            this(filter, null);
+        }
+    }
+
+    /**
+     * Lists shard keys that exist. Unlike in other stages, naming an unknown key is not an error.
+     *
+     * @param shardKey the keys to look for, or null for a page of all keys
+     * @param fromPrefix inclusive first prefix of that page, unsigned
+     */
+    record Keys(@Nullable ShardKeySelector shardKey, long fromPrefix) implements Stage {}
 
     /** Counts the points in the payload index on a field. Answered by {@link StageResult.Count}. */
     record IndexedPoints(PayloadPath key) implements Stage {}
@@ -72,5 +135,10 @@ public sealed interface Stage {
      * @param request the field and the filter
      * @param after exclusive first value in {@link Ranking#FACET_VALUES} order, or null
      */
-    record Facet(FacetRequest request, @Nullable Object after) implements Stage {}
+    record Facet(FacetRequest request, @Nullable Object after) implements Stage {
+        @Override
+        public @Nullable ShardKeySelector shardKey() {
+            return request.shardKey();
+        }
+    }
 }

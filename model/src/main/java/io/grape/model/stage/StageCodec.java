@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Converts the body of a {@code Query} message to and from CBOR. See docs/design/queries.md for the format. */
@@ -46,7 +47,12 @@ public final class StageCodec {
             ObjectNode node = Trees.object();
             switch (stage) {
                 case Stage.Points points -> encodePoints(points, node.put("stage", "points"));
-                case Stage.Count count -> node.put("stage", "count").set("filter", FilterCodec.encode(count.filter()));
+                case Stage.Keys keys ->
+                    QueryCodec.putShardKey(node.put("stage", "keys"), keys.shardKey())
+                            .put("from_prefix", keys.fromPrefix());
+                case Stage.Count count ->
+                    QueryCodec.putShardKey(node.put("stage", "count"), count.shardKey())
+                            .set("filter", FilterCodec.encode(count.filter()));
                 case Stage.IndexedPoints indexed ->
                     node.put("stage", "indexed_points").put("key", indexed.key().toString());
                 case Stage.Facet facet ->
@@ -76,7 +82,18 @@ public final class StageCodec {
             node.withArrayProperty("prefetched").add(bytes.array());
         }
         if (stage.from() != null) {
-            node.set("from", PointCodec.encodeId(stage.from()));
+            node.set("from", PointCodec.encodeId(stage.from().id()))
+                    .put("from_prefix", stage.from().keyPrefix());
+        }
+        if (stage.distinctIds()) {
+            node.put("distinct_ids", true);
+        }
+        IdRestriction restriction = stage.restriction();
+        if (restriction != null) {
+            ArrayNode ids = node.putObject("restriction")
+                    .put("excludes", restriction.excludes())
+                    .putArray("ids");
+            restriction.storedIds().forEach(id -> ids.addArray().add(id.high()).add(id.low()));
         }
         if (stage.groupBy() != null) {
             node.put("group_by", stage.groupBy().toString());
@@ -113,7 +130,7 @@ public final class StageCodec {
                                 .valueStream()
                                 .map(StageCodec::decodeScores)
                                 .toList(),
-                        node.hasNonNull("from") ? PointCodec.decodeId(node.get("from")) : null,
+                        node.hasNonNull("from") ? new IdPosition(PointCodec.decodeId(node.get("from")), fromPrefix(node)) : null,
                         node.hasNonNull("seed") ? node.get("seed").longValue() : 0,
                         node.hasNonNull("group_by")
                                 ? PayloadPath.parse(node.get("group_by").stringValue())
@@ -121,9 +138,12 @@ public final class StageCodec {
                         node.hasNonNull("statistics")
                                 ? StageResultCodec.decodeStatistics(node.get("statistics"))
                                 : null,
-                        node.hasNonNull("grouping") ? decodeGrouping(node.get("grouping")) : null);
+                        node.hasNonNull("grouping") ? decodeGrouping(node.get("grouping")) : null,
+                        node.hasNonNull("restriction") ? decodeRestriction(node.get("restriction")) : null,
+                        node.hasNonNull("distinct_ids") && node.get("distinct_ids").booleanValue());
+            case "keys" -> new Stage.Keys(ReadCodec.decodeShardKey(node), fromPrefix(node));
             case "count" ->
-                new Stage.Count(node.hasNonNull("filter") ? FilterCodec.decode(node.get("filter")) : Filter.all());
+                new Stage.Count(node.hasNonNull("filter") ? FilterCodec.decode(node.get("filter")) : Filter.all(), ReadCodec.decodeShardKey(node));
             case "indexed_points" ->
                 new Stage.IndexedPoints(PayloadPath.parse(node.required("key").asString()));
             case "facet" ->
@@ -132,8 +152,21 @@ public final class StageCodec {
                         node.hasNonNull("after") ? StageResultCodec.decodeKey(node.get("after")) : null);
             default ->
                 throw ModelException.malformed(
-                        "stage is " + Checks.quote(kind) + ", but must be points, count, indexed_points or facet");
+                        "stage is " + Checks.quote(kind) + ", but must be points, keys, count, indexed_points or facet");
         };
+    }
+
+    private static long fromPrefix(JsonNode stage) {
+        return stage.hasNonNull("from_prefix") ? stage.get("from_prefix").longValue() : 0;
+    }
+
+    private static IdRestriction decodeRestriction(JsonNode node) {
+        return new IdRestriction(
+                node.required("ids")
+                        .valueStream()
+                        .map(id -> new PointId(id.required(0).longValue(), id.required(1).longValue()))
+                        .toList(),
+                node.required("excludes").booleanValue());
     }
 
     private static Grouping decodeGrouping(JsonNode node) {

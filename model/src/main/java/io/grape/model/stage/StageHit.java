@@ -3,6 +3,9 @@ package io.grape.model.stage;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.query.Hit;
 import io.grape.model.query.VectorSelector;
 import java.util.HashMap;
@@ -13,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link Hit} on its way through the coordinator. The payload is parsed only if the caller reads it.
  *
- * @param id the point's id
+ * @param id the point's stored id, which is unique in the collection
  * @param version version of the point's last write
  * @param score the stage's score
  * @param orderValue the value by which the stage is ordered, or null
  * @param payload the selected payload fields as UTF-8 JSON; empty for none
  * @param vectors the selected vectors
  * @param groupKeys the distinct Strings and Longs by which the point is grouped
+ * @param keyedId the shard key and the application's id; null without custom sharding
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record StageHit(
@@ -29,24 +33,51 @@ public record StageHit(
         @Nullable Number orderValue,
         byte[] payload,
         Map<String, Vector> vectors,
-        List<Object> groupKeys) {
+        List<Object> groupKeys,
+        @Nullable KeyedId keyedId) {
     private static final int OBJECT_BYTES = 64;
+
+    /** Creates a hit without a shard key. */
+    public StageHit(
+            PointId id,
+            long version,
+            float score,
+            @Nullable Number orderValue,
+            byte[] payload,
+            Map<String, Vector> vectors,
+            List<Object> groupKeys) {
+        this(id, version, score, orderValue, payload, vectors, groupKeys, null);
+    }
+
+    /** Returns the id that the application gave the point. */
+    public PointId pointId() {
+        return keyedId == null ? id : keyedId.id();
+    }
+
+    /** Returns the point's place in id order. */
+    public IdPosition position() {
+        return new IdPosition(pointId(), keyedId == null ? 0 : id.high() & StoredIds.PREFIX_MASK);
+    }
 
     /** Returns a copy with the given score, which replaces any order value. */
     public StageHit rescored(float newScore) {
-        return new StageHit(id, version, newScore, null, payload, vectors, groupKeys);
+        return new StageHit(id, version, newScore, null, payload, vectors, groupKeys, keyedId);
     }
 
     /** Converts this hit for the caller, keeping only the selected vectors. */
     public Hit toHit(VectorSelector selector) {
         Map<String, Vector> selected = new HashMap<>(vectors);
         selected.keySet().removeIf(name -> !selector.includes(name));
-        return new Hit(id, version, score, Payloads.lazy(payload), selected, orderValue);
+        ShardKey key = keyedId == null ? null : keyedId.key();
+        return new Hit(pointId(), version, score, Payloads.lazy(payload), selected, orderValue, key);
     }
 
     /** Returns the approximate size in memory. */
     public long sizeBytes() {
         long bytes = 2L * OBJECT_BYTES + payload.length;
+        if (keyedId != null) {
+            bytes += OBJECT_BYTES + keyedId.key().toBytes().length;
+        }
         for (Object key : groupKeys) {
             bytes += OBJECT_BYTES + key.toString().length();
         }

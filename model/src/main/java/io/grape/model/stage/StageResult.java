@@ -1,6 +1,6 @@
 package io.grape.model.stage;
 
-import io.grape.model.PointId;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.FacetCount;
 import io.grape.model.schema.Metric;
 import java.util.List;
@@ -14,14 +14,22 @@ public sealed interface StageResult {
      *
      * @param hits the points, best first
      * @param metric the metric of the scores; {@code DOT} for any derived score, of which more is better
-     * @param next the first omitted id if a size limit cut short a read in id order; otherwise null
+     * @param next the first omitted position if a size limit cut short a read in id order; otherwise null
      * @param plan how the points were found
      */
     record Points(
-            List<StageHit> hits, Metric metric, @Nullable PointId next, StagePlan plan) implements StageResult {}
+            List<StageHit> hits, Metric metric, @Nullable IdPosition next, StagePlan plan) implements StageResult {}
 
     /** The number of matching points. */
     record Count(long points) implements StageResult {}
+
+    /**
+     * Shard keys that exist.
+     *
+     * @param keys the keys
+     * @param nextPrefix where the group's next page starts, or null after its last
+     */
+    record Keys(List<ShardKey> keys, @Nullable Long nextPrefix) implements StageResult {}
 
     /**
      * The counts of a field's values. A group that owns every shard returns only the most frequent values.

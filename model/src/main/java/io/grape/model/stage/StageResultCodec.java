@@ -7,6 +7,8 @@ import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.FacetCount;
 import io.grape.model.schema.Metric;
 import java.io.OutputStream;
@@ -36,6 +38,11 @@ public final class StageResultCodec {
                 switch (result) {
                     case StageResult.Points points -> writePoints(points, out.writeString("points"));
                     case StageResult.Count count -> out.writeString("count").writeNumber(count.points());
+                    case StageResult.Keys keys -> {
+                        out.writeString("keys").writePOJO(keys.nextPrefix()).writeStartArray();
+                        keys.keys().forEach(key -> out.writeBinary(key.toBytes()));
+                        out.writeEndArray();
+                    }
                     case StageResult.Statistics statistics ->
                         out.writeString("statistics").writeTree(encodeStatistics(statistics));
                     case StageResult.Facet facet -> {
@@ -63,11 +70,15 @@ public final class StageResultCodec {
                     .writeStartObject();
             hit.vectors().forEach((name, vector) -> out.writeName(name).writeTree(PointCodec.encodeVector(vector)));
             out.writeEndObject();
+            if (hit.keyedId() != null) {
+                // A client of release 0.2 rejects this as a group key, so it never takes a stored id for the point's.
+                out.writeBinary(hit.keyedId().toBytes());
+            }
             hit.groupKeys().forEach(out::writePOJO);
             out.writeEndArray();
         }
         out.writeEndArray().writeString(points.metric().name());
-        out.writeTree(points.next() == null ? null : PointCodec.encodeId(points.next()));
+        out.writeTree(points.next() == null ? null : PointCodec.encodeId(points.next().id()));
         StagePlan plan = points.plan();
         out.writeStartArray()
                 .writeString(plan.strategy())
@@ -78,6 +89,9 @@ public final class StageResultCodec {
                 .writeNumber(plan.scanned())
                 .writeNumber(plan.visited())
                 .writeEndArray();
+        if (points.next() != null && points.next().keyPrefix() != 0) {
+            out.writeNumber(points.next().keyPrefix());
+        }
     }
 
     /**
@@ -106,9 +120,17 @@ public final class StageResultCodec {
                                 .map(StageResultCodec::decodeHit)
                                 .toList(),
                         Metric.valueOf(node.required(2).stringValue()),
-                        node.hasNonNull(3) ? PointCodec.decodeId(node.get(3)) : null,
+                        node.hasNonNull(3) ? new IdPosition(PointCodec.decodeId(node.get(3)), node.has(5) ? node.get(5).longValue() : 0) : null,
                         decodePlan(node.required(4)));
             case "count" -> new StageResult.Count(node.required(1).longValue());
+            case "keys" ->
+                new StageResult.Keys(
+                        node.required(2)
+                                .valueStream()
+                                .map(JsonNode::binaryValue)
+                                .map(key -> ShardKey.fromBytes(key, 0, key.length))
+                                .toList(),
+                        node.hasNonNull(1) ? node.get(1).longValue() : null);
             case "statistics" -> decodeStatistics(node.required(1));
             case "facet" ->
                 new StageResult.Facet(
@@ -127,7 +149,8 @@ public final class StageResultCodec {
         Map<String, Vector> vectors = new HashMap<>();
         node.required(6).forEachEntry((name, vector) -> vectors.put(name, PointCodec.decodeVector(vector)));
         List<Object> keys = new ArrayList<>();
-        for (int i = 7; i < node.size(); i++) {
+        byte[] keyedId = node.path(7).isBinary() ? node.get(7).binaryValue() : null;
+        for (int i = keyedId == null ? 7 : 8; i < node.size(); i++) {
             keys.add(decodeKey(node.get(i)));
         }
         return new StageHit(
@@ -137,7 +160,8 @@ public final class StageResultCodec {
                 node.hasNonNull(4) ? Input.of(node.get(4)).exactNumber() : null,
                 node.required(5).binaryValue(),
                 vectors,
-                keys);
+                keys,
+                keyedId == null ? null : KeyedId.fromBytes(keyedId, 0, keyedId.length));
     }
 
     private static StagePlan decodePlan(JsonNode node) {

@@ -21,6 +21,7 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
@@ -59,6 +60,9 @@ record CompactRead(ClientRequest request, FutureReply.Decoder<Map<Position, List
     /** Encodes a stage, or returns null if only a {@code Query} can express it. */
     static @Nullable CompactRead of(
             Stage.Points stage, CollectionInfo collection, RequestRouter router, ReadOptions options) {
+        if (collection.schema().sharding() == Sharding.BY_KEY || stage.shardKey() != null || options.shardKeys() != null) {
+            return null;
+        }
         QueryRequest query = stage.request();
         boolean withPayload = query.withPayload().mode() == PayloadSelector.Mode.ALL;
         boolean hasProjection = !withPayload && query.withPayload().mode() != PayloadSelector.Mode.NONE;

@@ -15,20 +15,27 @@ import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.TreeSize;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
+import io.grape.model.schema.Sharding;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,7 +66,7 @@ public final class QueryCall implements StageTransport {
     }
 
     public Coordinator coordinator() {
-        return new Coordinator(this, () -> ThreadLocalRandom.current().nextLong());
+        return new Coordinator(this, () -> ThreadLocalRandom.current().nextLong(), options.shardKeys());
     }
 
     public QueryResult query(QueryRequest request) {
@@ -84,6 +91,15 @@ public final class QueryCall implements StageTransport {
                 ? new ScrollPage(
                         points.subList(0, request.limit()), points.getLast().id(), positions)
                 : new ScrollPage(points, null, positions);
+    }
+
+    public List<ShardKey> shardKeys() {
+        return mayHaveShardKeys() ? coordinator().shardKeys() : List.of();
+    }
+
+    /** Nodes of release 0.2 know no keys. Newer ones must be asked, because the cached collection may have been replaced. */
+    private boolean mayHaveShardKeys() {
+        return collection.schema().sharding() == Sharding.BY_KEY || router.allowsCompactMessages();
     }
 
     public CountResult count(Filter filter) {
@@ -129,6 +145,10 @@ public final class QueryCall implements StageTransport {
                 }
             }
         }
+        BitSet shards = shardsOf(stages);
+        if (shards != null && shards.isEmpty()) {
+            return Map.of();
+        }
         byte[] encoded = StageCodec.encode(stages);
         if (encoded.length > largestRequestBytes) {
             // One request is in flight at a time: here, in the session's buffer and in the node.
@@ -136,9 +156,30 @@ public final class QueryCall implements StageTransport {
             largestRequestBytes = encoded.length;
         }
         Map<Position, List<StageResult>> results = new HashMap<>();
-        await(call(router.request().query(collection, encoded), ReplyDecoder::bodies))
+        await(call(router.request().query(collection, encoded).toShards(shards), ReplyDecoder::bodies))
                 .forEach((position, body) -> results.put(position, StageResultCodec.decode(body, stages.size())));
         return results;
+    }
+
+    /** Returns the shards of the keys that the stages name, or null if any of them reads the whole collection. */
+    private @Nullable BitSet shardsOf(List<Stage> stages) {
+        Set<ShardKey> keys = new HashSet<>();
+        for (Stage stage : stages) {
+            List<ShardKey> named = stage.namedKeys();
+            if (named == null) {
+                return null;
+            }
+            keys.addAll(named);
+        }
+        if (!mayHaveShardKeys()) {
+            throw Stage.needsCustomSharding();
+        }
+        BitSet shards = new BitSet();
+        for (ShardKey key : keys) {
+            PointId stored = new StoredIds(key).keyRecord();
+            shards.set(router.table().shardOf(collection.id(), stored.high(), stored.low()));
+        }
+        return shards;
     }
 
     private <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {

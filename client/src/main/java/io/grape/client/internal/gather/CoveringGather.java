@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gather that succeeds only if the replies together cover every shard exactly once.
+ * A gather that succeeds only if the replies together cover every shard of the request exactly once.
  *
  * <p>Linearizable replies may reflect a newer shard table than the client's. Other replies must match the client's
  * table, because a lagging replica could serve an outdated copy of a shard that has since migrated.
@@ -43,9 +43,24 @@ public abstract class CoveringGather extends Gather {
         return Objects.requireNonNull(table);
     }
 
+    /** Returns whether the request reads a shard. By default it reads all. */
+    boolean isRead(int shard) {
+        return true;
+    }
+
+    /** Returns the shards that the request reads. */
+    ShardCoverage expectedTotal() {
+        return table().coverage();
+    }
+
+    /** Returns those of the request's shards that the table assigns to a group. */
+    ShardCoverage expectedOf(int group) {
+        return ShardCoverage.of(table(), group);
+    }
+
     /** Records the shards covered by the reply from {@link #groupId}. */
     final void addCoverage(int shardCount, long shardsHash) {
-        ShardCoverage owned = ShardCoverage.of(table(), groupId);
+        ShardCoverage owned = expectedOf(groupId);
         if (!isLinearizable && (shardCount != owned.count() || shardsHash != owned.hash())) {
             recordFailure(
                     ErrorCode.NOT_OWNER,
@@ -68,13 +83,15 @@ public abstract class CoveringGather extends Gather {
     final void addSealedShards(DirectBuffer buffer, int offset, int length) {
         for (int i = 0; i < length / Short.BYTES; i++) {
             int shard = buffer.getChar(offset + i * Short.BYTES, ByteOrder.LITTLE_ENDIAN);
-            (sealed.get(shard) ? sealedTwice : sealed).set(shard);
+            if (isRead(shard)) {
+                (sealed.get(shard) ? sealedTwice : sealed).set(shard);
+            }
         }
     }
 
     /** Fails the request and returns false unless each shard was covered once, or twice if it was sealed twice. */
     final boolean requireFullCoverage() {
-        ShardCoverage expected = table().coverage();
+        ShardCoverage expected = expectedTotal();
         for (int shard = sealedTwice.nextSetBit(0); shard >= 0; shard = sealedTwice.nextSetBit(shard + 1)) {
             expected = expected.with(shard);
         }
@@ -83,7 +100,7 @@ public abstract class CoveringGather extends Gather {
         }
         target.onError(
                 ErrorCode.NOT_OWNER,
-                "replies covered " + coveredCount + " of " + table().shardCount()
+                "replies covered " + coveredCount + " of " + expectedTotal().count()
                         + " shards, but not each exactly once, because shards are migrating; retry the request");
         return false;
     }

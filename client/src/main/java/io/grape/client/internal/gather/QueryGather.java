@@ -3,9 +3,12 @@ package io.grape.client.internal.gather;
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
+import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
+import java.util.BitSet;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the shard coverage of the replies to a query, and delivers their frames back to back. The bodies are not
@@ -14,11 +17,35 @@ import org.agrona.ExpandableArrayBuffer;
 public final class QueryGather extends CoveringGather {
     private final ExpandableArrayBuffer frames = new ExpandableArrayBuffer(1024);
     private int length;
+    private @Nullable BitSet shards;
 
     /** Creates a gather for {@code parts} replies to a request routed by {@code table}. */
     public QueryGather(ReplyHandler target, ShardTable table, int parts, boolean isLinearizable) {
         super(target, QueryReplyDecoder.TEMPLATE_ID);
         expect(table, parts, isLinearizable);
+    }
+
+    /** Expects the replies to cover only the given shards, or all if that is null. Returns this gather. */
+    public QueryGather within(@Nullable BitSet readShards) {
+        shards = readShards;
+        return this;
+    }
+
+    @Override
+    boolean isRead(int shard) {
+        return shards == null || shards.get(shard);
+    }
+
+    @Override
+    ShardCoverage expectedTotal() {
+        return shards == null ? super.expectedTotal() : ShardCoverage.of(shards.stream());
+    }
+
+    @Override
+    ShardCoverage expectedOf(int group) {
+        return shards == null
+                ? super.expectedOf(group)
+                : ShardCoverage.of(shards.stream().filter(shard -> table().groupOf(shard) == group));
     }
 
     @Override

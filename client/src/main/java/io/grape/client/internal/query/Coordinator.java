@@ -5,6 +5,8 @@ import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.FacetRequest;
@@ -18,6 +20,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
@@ -37,7 +40,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one read over all groups of a collection. Every method blocks, and throws {@code GrapeException} rather
+ * Executes one read over the groups that it concerns. Every method blocks, and throws {@code GrapeException} rather
  * than return a partial result. An instance serves one call on one thread.
  */
 public final class Coordinator {
@@ -47,9 +50,18 @@ public final class Coordinator {
     private final StageTransport transport;
     private final StageRunner runner;
     private final QueryEvaluator evaluator;
+    private final KeyResolver keys;
+    private final @Nullable ShardKeySelector defaultKeys;
 
     /** Creates a coordinator that draws the seed of each random sample from {@code seeds}. */
     public Coordinator(StageTransport transport, LongSupplier seeds) {
+        this(transport, seeds, null);
+    }
+
+    /** Creates a coordinator whose requests read {@code defaultKeys}, unless they name their own. */
+    public Coordinator(StageTransport transport, LongSupplier seeds, @Nullable ShardKeySelector defaultKeys) {
+        this.keys = new KeyResolver(transport);
+        this.defaultKeys = defaultKeys;
         this.transport = transport;
         this.runner = new StageRunner(transport);
         this.evaluator = new QueryEvaluator(transport, runner, seeds);
@@ -73,13 +85,39 @@ public final class Coordinator {
 
     /** Returns the result of each query, in order. */
     public List<RankedHits> query(List<QueryRequest> requests) {
-        return evaluator.evaluate(InputResolver.resolve(transport, requests), null);
+        return evaluator.evaluate(resolve(requests), null, null);
+    }
+
+    private List<QueryRequest> resolve(List<QueryRequest> requests) {
+        return InputResolver.resolve(
+                transport,
+                requests.stream()
+                        .map(request -> request.shardKey(keysOf(request.shardKey())))
+                        .toList());
+    }
+
+    private @Nullable ShardKeySelector keysOf(@Nullable ShardKeySelector requested) {
+        return keys.resolve(orDefault(requested));
+    }
+
+    private @Nullable ShardKeySelector orDefault(@Nullable ShardKeySelector requested) {
+        return requested != null ? requested : defaultKeys;
+    }
+
+    /** Returns all shard keys: numbers, then strings, each ascending. */
+    public List<ShardKey> shardKeys() {
+        return keys.list();
+    }
+
+    /** Returns whether a shard key exists. */
+    public boolean hasShardKey(ShardKey key) {
+        return keys.exists(key);
     }
 
     /** Returns the hits per key, ordered by each key's best hit. */
     public List<HitGroup> groups(GroupsRequest request) {
         QueryRequest query =
-                InputResolver.resolve(transport, List.of(request.query())).getFirst();
+                resolve(List.of(request.query())).getFirst();
         Map<Object, Map<PointId, StageHit>> hitsByKey = new HitGrouper(evaluator, request, query).group();
         // A point with several keys was read once, but is returned once per key.
         Set<PointId> seen = new HashSet<>();
@@ -96,7 +134,7 @@ public final class Coordinator {
                     .flatMap(key -> idOf(key).stream())
                     .toList();
             points.putAll(new StageRunner(transport.to(lookup.collection()))
-                    .retrieve(new RetrieveRequest(ids, lookup.withPayload(), lookup.withVectors())));
+                    .retrieve(new RetrieveRequest(ids, lookup.withPayload(), lookup.withVectors(), orDefault(request.query().shardKey()))));
         }
         List<HitGroup> groups = new ArrayList<>();
         hitsByKey.forEach((key, hits) -> groups.add(new HitGroup(
@@ -117,26 +155,42 @@ public final class Coordinator {
 
     /** Returns the points that exist, in request order. */
     public List<Hit> retrieve(RetrieveRequest request) {
-        Map<PointId, Hit> found = runner.retrieve(request);
+        Map<PointId, Hit> found = runner.retrieve(request.shardKey(orDefault(request.shardKey())));
         return request.ids().stream().filter(found::containsKey).map(found::get).toList();
     }
 
     /** Returns a page. In id order, it is followed by the first point of the next page, if there is one. */
     public List<Hit> scroll(ScrollRequest request) {
+        Stage.Points stage = scrollStage(request);
+        return runner.run(request.orderBy() == null ? stage.distinct() : stage).stream()
+                .map(hit -> hit.toHit(request.withVectors()))
+                .toList();
+    }
+
+    /**
+     * Like {@link #scroll}, but returns every point of an id that several shard keys have.
+     *
+     * @param from replaces the request's offset, unless it is null
+     */
+    public List<StageHit> scrollEveryPoint(ScrollRequest request, @Nullable IdPosition from) {
+        Stage.Points stage = scrollStage(request);
+        return runner.run(from == null ? stage : stage.page(from, stage.request().limit()));
+    }
+
+    private Stage.Points scrollStage(ScrollRequest request) {
         QueryRequest query = QueryRequest.of(Objects.requireNonNullElse(request.orderBy(), new Query.IdOrder()))
+                .shardKey(keysOf(request.shardKey()))
                 .filter(request.filter())
                 .withPayload(request.withPayload())
                 .withVectors(request.withVectors());
         int limit =
                 request.orderBy() == null ? Math.clamp(request.limit() + 1L, 1, Integer.MAX_VALUE) : request.limit();
-        return runner.run(Stage.Points.of(query).page(request.offset(), limit)).stream()
-                .map(hit -> hit.toHit(request.withVectors()))
-                .toList();
+        return Stage.Points.of(query).page(request.offset() == null ? null : IdPosition.first(request.offset()), limit);
     }
 
     /** Returns the number of matching points. */
     public long count(Filter filter) {
-        return sum(new Stage.Count(filter));
+        return sum(new Stage.Count(filter, keys.resolve(defaultKeys)));
     }
 
     /** Returns the number of points in the payload index on a field. */
@@ -155,10 +209,11 @@ public final class Coordinator {
      * frequent in any group, so all values are added up, one range of values at a time.
      */
     public List<FacetCount> facet(FacetRequest request) {
+        FacetRequest resolved = request.shardKey(keysOf(request.shardKey()));
         List<FacetCount> best = new ArrayList<>();
         Object after = null;
         do {
-            List<StageResult.Facet> pages = send(new Stage.Facet(request, after), StageResult.Facet.class);
+            List<StageResult.Facet> pages = send(new Stage.Facet(resolved, after), StageResult.Facet.class);
             NavigableMap<Object, Long> totals = new TreeMap<>(Ranking.FACET_VALUES);
             pages.forEach(
                     page -> page.counts().forEach(count -> totals.merge(count.value(), count.count(), Long::sum)));
@@ -179,36 +234,42 @@ public final class Coordinator {
     /** Samples points and returns the nearest neighbours of each within the sample. */
     public DistanceMatrix matrix(MatrixRequest request) {
         QueryRequest sampling = QueryRequest.sample()
+                .shardKey(request.shardKey())
                 .filter(request.filter().and(Filter.hasVector(request.using())))
                 .limit(request.sample())
                 .withPayload(PayloadSelector.NONE)
                 .withVectors(VectorSelector.of(request.using()));
-        List<StageHit> sample =
-                new ArrayList<>(query(List.of(sampling)).getFirst().hits());
+        // The result has no shard keys, so it could not tell two points with one id apart.
+        List<StageHit> sample = Ranking.best(
+                query(List.of(sampling)).getFirst().hits(),
+                Comparator.comparing(StageHit::pointId),
+                StageHit::pointId,
+                request.sample());
         if (sample.size() < 2) {
             return new DistanceMatrix(List.of(), List.of());
         }
-        sample.sort(Comparator.comparing(StageHit::id));
-        List<PointId> ids = sample.stream().map(StageHit::id).toList();
+        List<PointId> storedIds = sample.stream().map(StageHit::id).toList();
+        List<PointId> ids = sample.stream().map(StageHit::pointId).toList();
         List<DistanceMatrix.Pair> pairs = new ArrayList<>();
         int step = Math.max(1, MATRIX_IDS_PER_REQUEST / ids.size());
         for (int first = 0; first < ids.size(); first += step) {
             List<StageRunner.Merged> rows =
                     runner.run(sample.subList(first, Math.min(ids.size(), first + step)).stream()
-                            .map(point -> neighboursOf(point, ids, request))
+                            .map(point -> neighboursOf(point, storedIds, request))
                             .toList());
             for (int row = 0; row < rows.size(); row++) {
                 PointId id = ids.get(first + row);
-                rows.get(row).hits().forEach(hit -> pairs.add(new DistanceMatrix.Pair(id, hit.id(), hit.score())));
+                rows.get(row).hits().forEach(hit -> pairs.add(new DistanceMatrix.Pair(id, hit.pointId(), hit.score())));
             }
         }
         return new DistanceMatrix(ids, pairs);
     }
 
-    private static Stage.Points neighboursOf(StageHit point, List<PointId> sample, MatrixRequest request) {
+    private Stage.Points neighboursOf(StageHit point, List<PointId> sample, MatrixRequest request) {
         QueryRequest query = QueryRequest.nearest(
                         Objects.requireNonNull(point.vectors().get(request.using())))
                 .using(request.using())
+                .shardKey(keysOf(request.shardKey()))
                 .limit(Math.min(request.limit(), sample.size()))
                 .withPayload(PayloadSelector.NONE);
         return Stage.Points.among(

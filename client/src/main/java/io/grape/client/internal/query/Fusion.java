@@ -39,7 +39,7 @@ final class Fusion {
         List<StageHit> kept = fused.values().stream()
                 .filter(hit -> threshold == null || hit.score() >= threshold)
                 .toList();
-        return Ranking.best(kept, Ranking.byScore(false, StageHit::score, StageHit::id), StageHit::id, limit);
+        return Ranking.best(kept, Ranking.byScore(false, StageHit::score, StageHit::position), StageHit::id, limit);
     }
 
     private static IntToDoubleFunction reciprocalRanks(Query.Rrf rrf, int input) {

@@ -9,6 +9,7 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
+import io.grape.model.stage.IdRestriction;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
@@ -41,6 +42,7 @@ final class HitGrouper {
     private final QueryRequest query;
     private Grouping grouping;
     private Metric metric = Metric.DOT;
+    private boolean hasShardKeys;
 
     /** The hits selected so far, best first. */
     private List<StageHit> best = new ArrayList<>();
@@ -127,9 +129,9 @@ final class HitGrouper {
         int roundsWithoutKeys = 0;
         int minLimit = 0;
         for (Filter wanted = wantedKeys.get(); wanted != null; wanted = wantedKeys.get()) {
-            QueryRequest round = round(minLimit).where(wanted).where(Filter.not(Filter.hasId(List.copyOf(seen))));
+            QueryRequest round = round(minLimit).where(wanted);
             evaluator.onDerived(round);
-            List<StageHit> hits = run(round);
+            List<StageHit> hits = runRestricted(round, new IdRestriction(List.copyOf(seen), true));
             int selected = best.size();
             add(hits);
             seen.addAll(idsOf(hits));
@@ -148,7 +150,7 @@ final class HitGrouper {
             // Each round scored its hits as if they were the best of all. One ranking makes the scores comparable.
             candidates.addAll(idsOf(best));
             QueryRequest all = withLimits(query.scoreThreshold(null), candidates.size());
-            best = grouping.select(run(all.where(Filter.hasId(List.copyOf(candidates)))));
+            best = grouping.select(runRestricted(all, new IdRestriction(List.copyOf(candidates), false)));
         }
     }
 
@@ -227,8 +229,17 @@ final class HitGrouper {
         return new HashSet<>(hits.stream().map(StageHit::id).toList());
     }
 
+    private List<StageHit> runRestricted(QueryRequest request, IdRestriction restriction) {
+        return hasShardKeys ? run(request, restriction) : run(request.where(restriction.toFilter()));
+    }
+
     private List<StageHit> run(QueryRequest request) {
-        RankedHits result = evaluator.evaluate(List.of(request), path).getFirst();
+        return run(request, null);
+    }
+
+    private List<StageHit> run(QueryRequest request, @Nullable IdRestriction restriction) {
+        RankedHits result = evaluator.evaluate(List.of(request), path, restriction).getFirst();
+        hasShardKeys |= result.hits().stream().anyMatch(hit -> hit.keyedId() != null);
         metric = result.metric();
         return result.hits();
     }

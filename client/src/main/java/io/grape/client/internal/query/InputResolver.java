@@ -8,6 +8,7 @@ import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.Hit;
 import io.grape.model.query.LookupFrom;
 import io.grape.model.query.PayloadSelector;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Replaces the point ids among the inputs of queries by the points' vectors, with one read per source. */
 final class InputResolver {
@@ -35,7 +37,7 @@ final class InputResolver {
     private final Map<Source, List<PointId>> wanted = new LinkedHashMap<>();
     private final Map<Source, Map<PointId, Hit>> found = new HashMap<>();
 
-    private record Source(StageTransport collection, String vector) {}
+    private record Source(StageTransport collection, String vector, @Nullable ShardKeySelector keys) {}
 
     private InputResolver(StageTransport transport) {
         this.transport = transport;
@@ -44,45 +46,49 @@ final class InputResolver {
     /** Returns requests without ids as inputs, whose filters exclude the referenced points of this collection. */
     static List<QueryRequest> resolve(StageTransport transport, List<QueryRequest> requests) {
         InputResolver resolver = new InputResolver(transport);
-        requests.forEach(resolver::collect);
+        requests.forEach(request -> resolver.collect(request, request.shardKey()));
         if (resolver.wanted.isEmpty()) {
             return requests;
         }
         resolver.wanted.forEach((source, ids) -> resolver.found.put(
                 source,
                 new StageRunner(source.collection())
-                        .retrieve(new RetrieveRequest(ids, PayloadSelector.NONE, VectorSelector.of(source.vector())))));
+                        .retrieve(new RetrieveRequest(ids, PayloadSelector.NONE, VectorSelector.of(source.vector()), source.keys()))));
         List<QueryRequest> resolved = new ArrayList<>();
         for (QueryRequest request : requests) {
             Set<PointId> excluded = new LinkedHashSet<>();
-            QueryRequest replaced = resolver.replace(request, excluded);
+            QueryRequest replaced = resolver.replace(request, request.shardKey(), excluded);
             resolved.add(excluded.isEmpty() ? replaced : replaced.where(Filter.not(Filter.hasId(excluded))));
         }
         return resolved;
     }
 
-    private void collect(QueryRequest request) {
-        Source source = sourceOf(request);
+    private void collect(QueryRequest request, @Nullable ShardKeySelector keys) {
+        Source source = sourceOf(request, keys);
         for (VectorInput input : request.query().inputs()) {
             if (input instanceof PointId id) {
                 wanted.computeIfAbsent(source, key -> new ArrayList<>()).add(id);
             }
         }
-        request.prefetch().forEach(this::collect);
+        request.prefetch().forEach(prefetch -> collect(prefetch, keys));
     }
 
-    private Source sourceOf(QueryRequest request) {
+    /** Unless told otherwise, a query under some keys must not take another key's point for its example. */
+    private Source sourceOf(QueryRequest request, @Nullable ShardKeySelector keys) {
         LookupFrom lookup = request.lookupFrom();
-        return lookup == null
-                ? new Source(transport, request.using())
-                : new Source(
-                        collections.computeIfAbsent(lookup.collection(), transport::to),
-                        Objects.requireNonNullElse(lookup.vector(), request.using()));
+        if (lookup == null) {
+            return new Source(transport, request.using(), keys);
+        }
+        StageTransport collection = collections.computeIfAbsent(lookup.collection(), transport::to);
+        return new Source(
+                collection,
+                Objects.requireNonNullElse(lookup.vector(), request.using()),
+                lookup.shardKey() == null && collection.equals(transport) ? keys : lookup.shardKey());
     }
 
-    private QueryRequest replace(QueryRequest request, Set<PointId> excluded) {
+    private QueryRequest replace(QueryRequest request, @Nullable ShardKeySelector keys, Set<PointId> excluded) {
         UnaryOperator<VectorInput> vectors =
-                input -> input instanceof PointId id ? vectorOf(sourceOf(request), id, excluded) : input;
+                input -> input instanceof PointId id ? vectorOf(sourceOf(request, keys), id, keys, excluded) : input;
         UnaryOperator<Query.Pair> pairs =
                 pair -> new Query.Pair(vectors.apply(pair.positive()), vectors.apply(pair.negative()));
         Query query = switch (request.query()) {
@@ -96,7 +102,7 @@ final class InputResolver {
             default -> request.query();
         };
         checkSize(query);
-        return request.query(query).prefetch(map(request.prefetch(), prefetch -> replace(prefetch, excluded)));
+        return request.query(query).prefetch(map(request.prefetch(), prefetch -> replace(prefetch, keys, excluded)));
     }
 
     /** A short list of ids can stand for more vectors than the heap could encode. */
@@ -112,7 +118,7 @@ final class InputResolver {
         }
     }
 
-    private Vector vectorOf(Source source, PointId id, Set<PointId> excluded) {
+    private Vector vectorOf(Source source, PointId id, @Nullable ShardKeySelector keys, Set<PointId> excluded) {
         Hit point = found.getOrDefault(source, Map.of()).get(id);
         if (point == null) {
             throw new GrapeException(
@@ -124,7 +130,8 @@ final class InputResolver {
             throw ModelException.badRequest("point " + id + " has no vector " + Checks.quote(source.vector())
                     + "; choose another point or vector");
         }
-        if (source.collection().equals(transport)) {
+        boolean isUnderOtherKey = keys instanceof ShardKeySelector.Keys named && !named.keys().contains(point.shardKey());
+        if (source.collection().equals(transport) && !isUnderOtherKey) {
             excluded.add(id);
         }
         return vector;

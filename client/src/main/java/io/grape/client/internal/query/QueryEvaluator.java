@@ -10,6 +10,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
+import io.grape.model.stage.IdRestriction;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
@@ -35,7 +36,7 @@ final class QueryEvaluator {
     private final LongSupplier seeds;
 
     private record Node(
-            String name, QueryRequest request, @Nullable PayloadPath groupBy) {
+            String name, QueryRequest request, @Nullable PayloadPath groupBy, @Nullable IdRestriction restriction) {
         boolean isFusion() {
             return request.query() instanceof Query.Rrf || request.query() instanceof Query.Dbsf;
         }
@@ -53,9 +54,10 @@ final class QueryEvaluator {
             QueryRequest child = request.prefetch()
                     .get(index)
                     .where(request.filter())
+                    .shardKey(request.shardKey())
                     .withPayload(isFusion() ? request.withPayload() : PayloadSelector.NONE)
                     .withVectors(isFusion() ? request.withVectors() : VectorSelector.NONE);
-            return new Node(name + ".prefetch[" + index + "]", child, isFusion() ? groupBy : null);
+            return new Node(name + ".prefetch[" + index + "]", child, isFusion() ? groupBy : null, restriction);
         }
     }
 
@@ -66,9 +68,9 @@ final class QueryEvaluator {
     }
 
     /** Evaluates requests whose inputs are all vectors. Hits carry their keys at {@code groupBy}, if it is given. */
-    List<RankedHits> evaluate(List<QueryRequest> requests, @Nullable PayloadPath groupBy) {
+    List<RankedHits> evaluate(List<QueryRequest> requests, @Nullable PayloadPath groupBy, @Nullable IdRestriction restriction) {
         return evaluateLevel(requests.stream()
-                .map(request -> new Node("query", request, groupBy))
+                .map(request -> new Node("query", request, groupBy, restriction))
                 .toList());
     }
 
@@ -151,7 +153,7 @@ final class QueryEvaluator {
             prefetched.add(scores);
         }
         long seed = request.query() instanceof Query.Sample ? Ranking.sampleSeed(seeds.getAsLong()) : 0;
-        return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null, null);
+        return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null, null, node.restriction(), false);
     }
 
     private List<StageHit> finish(Node node, StageRunner.Merged merged, List<GroupPlan> plans) {

@@ -11,6 +11,7 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
+import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
@@ -26,7 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Runs stages over a whole collection and merges the groups' hits. Limits the memory that one call accumulates. */
+/** Runs stages and merges the groups' hits. Limits the memory that one call accumulates. */
 final class StageRunner {
     static final long MAX_RESULT_BYTES = 256L << 20;
 
@@ -35,20 +36,21 @@ final class StageRunner {
 
     /** A merged stage. {@code next} is where a read in id order continues, if some group cut it short. */
     record Merged(
-            List<StageHit> hits, Metric metric, @Nullable PointId next, Map<Integer, StagePlan> plans) {}
+            List<StageHit> hits, Metric metric, @Nullable IdPosition next, Map<Integer, StagePlan> plans) {}
 
     StageRunner(StageTransport transport) {
         this.transport = transport;
     }
 
-    /** Returns the points that exist, by id. */
+    /** Returns the points that exist, by the application's id. */
     Map<PointId, Hit> retrieve(RetrieveRequest request) {
+        RetrieveRequest resolved = request.shardKey(new KeyResolver(transport).resolve(request.shardKey()));
         Map<PointId, Hit> found = new HashMap<>();
         for (int first = 0; first < request.ids().size(); first += MessageLimits.MAX_K) {
             List<PointId> ids =
                     request.ids().subList(first, Math.min(request.ids().size(), first + MessageLimits.MAX_K));
-            for (StageHit hit : run(lookup(ids, request))) {
-                found.put(hit.id(), hit.toHit(request.withVectors()));
+            for (StageHit hit : run(lookup(ids, resolved))) {
+                found.put(hit.pointId(), hit.toHit(request.withVectors()));
             }
         }
         return found;
@@ -57,9 +59,10 @@ final class StageRunner {
     /** Returns the stage that reads some of a request's ids. */
     static Stage.Points lookup(List<PointId> ids, RetrieveRequest request) {
         QueryRequest query = QueryRequest.of(new Query.IdOrder())
+                .shardKey(request.shardKey())
                 .withPayload(request.withPayload())
                 .withVectors(request.withVectors());
-        return Stage.Points.among(ids, query.limit(ids.size()));
+        return Stage.Points.among(ids, query.limit(ids.size())).distinct();
     }
 
     List<StageHit> run(Stage.Points stage) {
@@ -72,7 +75,7 @@ final class StageRunner {
         for (int i = 0; i < stages.size(); i++) {
             Stage.Points stage = stages.get(i);
             List<StageHit> hits = results.get(i).hits();
-            PointId next = results.get(i).next();
+            IdPosition next = results.get(i).next();
             while (next != null && hits.size() < stage.request().limit()) {
                 Merged page = send(List.of(stage.page(next, stage.request().limit() - hits.size())))
                         .getFirst();
@@ -137,14 +140,14 @@ final class StageRunner {
         List<StageHit> hits = new ArrayList<>();
         Map<Integer, StagePlan> plans = new TreeMap<>();
         Metric metric = Metric.DOT;
-        PointId next = null;
+        IdPosition next = null;
         for (Map.Entry<Integer, List<StageResult>> reply : replies.entrySet()) {
             StageResult result = reply.getValue().get(index);
             if (result instanceof StageResult.Points points && (plans.isEmpty() || points.metric() == metric)) {
                 hits.addAll(points.hits());
                 plans.put(reply.getKey(), points.plan());
                 metric = points.metric();
-                PointId omitted = points.next();
+                IdPosition omitted = points.next();
                 next = omitted != null && (next == null || omitted.compareTo(next) < 0) ? omitted : next;
             } else if (!(result instanceof StageResult.Statistics statistics && statistics.points() == 0)) {
                 // Empty statistics come from a group that has just handed its last shard to the only other one.
@@ -162,15 +165,15 @@ final class StageRunner {
             return new Merged(selected, metric, null, plans);
         }
         if (next != null) {
-            PointId end = next;
-            hits.removeIf(hit -> hit.id().compareTo(end) >= 0);
+            IdPosition end = next;
+            hits.removeIf(hit -> hit.position().compareTo(end) >= 0);
         }
         // The order values of a sample are priorities, which serve only this merge.
         boolean isSample = stage.request().query() instanceof Query.Sample;
         List<StageHit> best = Ranking.best(
                 hits,
                 Ranking.of(stage, metric),
-                hit -> isSample ? hit.id() : Arrays.asList(hit.id(), hit.orderValue()),
+                hit -> Arrays.asList(stage.distinctIds() ? hit.pointId() : hit.id(), isSample ? null : hit.orderValue()),
                 stage.request().limit());
         if (isSample) {
             best.replaceAll(hit -> hit.rescored(hit.score()));

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** The coordinator's access to one collection, with the consistency level and the deadline of one call. */
 public interface StageTransport {
-    /** Runs stages on groups that together cover every shard, and returns each group's results by group id. */
+    /** Runs stages on groups that together cover the shards they read, and returns each group's results by group id. */
     Map<Integer, List<StageResult>> send(List<Stage> stages);
 
     /** Returns the transport for a collection name or alias, which is this one if it names the same collection. */

@@ -97,6 +97,7 @@ public final class ClientRequest {
     private boolean isBulk;
     private boolean isContinuation;
     private @Nullable CollectionInfo collection;
+    private @Nullable BitSet readShards;
     private Consistency consistency = Consistency.LINEARIZABLE;
     private int target;
     private int groupId;
@@ -410,6 +411,17 @@ public final class ClientRequest {
         return this;
     }
 
+    /** Sends a query only to the owners of the given shards, or of all shards if that is null. */
+    public ClientRequest toShards(@Nullable BitSet shards) {
+        readShards = shards;
+        return this;
+    }
+
+    @Nullable
+    BitSet readShards() {
+        return readShards;
+    }
+
     public RequestView view() {
         return view;
     }
@@ -508,6 +520,7 @@ public final class ClientRequest {
     private ClientRequest finishEncoding(int length) {
         view.tryWrap(buffer, 0, length);
         collection = null;
+        readShards = null;
         isContinuation = false;
         groupId = NO_GROUP;
         return withNameHash(RequestView.ANY_NAME).withConsistency(Consistency.LINEARIZABLE);

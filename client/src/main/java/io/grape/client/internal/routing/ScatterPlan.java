@@ -85,6 +85,11 @@ final class ScatterPlan {
 
     private void selectGroups(ClientRequest request, ShardTable table) {
         selected.clear();
+        BitSet shards = request.readShards();
+        if (shards != null) {
+            shards.stream().map(table::groupOf).forEach(selected::set);
+            return;
+        }
         Operation.Routing routing = request.operation().routing();
         switch (routing) {
             case BY_POINT -> {
@@ -121,7 +126,7 @@ final class ScatterPlan {
                 int k = request.view().decode(search).k();
                 yield searches.reset(table, partCount, k, isAscending(request), isLinearizable);
             }
-            case CONCATENATE -> new QueryGather(target, table, partCount, isLinearizable);
+            case CONCATENATE -> new QueryGather(target, table, partCount, isLinearizable).within(request.readShards());
             case NONE, TOP_K_PER_QUERY -> throw new IllegalStateException(request.operation() + " has no merge rule");
         };
     }

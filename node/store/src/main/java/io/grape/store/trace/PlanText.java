@@ -59,6 +59,7 @@ public final class PlanText {
                         + (points.groupBy() == null ? "" : " groupBy=" + points.groupBy())
                         + describe(List.of(points.request().filter()));
             case Stage.Count count -> "Count" + describe(List.of(count.filter()));
+            case Stage.Keys _ -> "Keys";
             case Stage.Facet facet ->
                 "Facet key=" + facet.request().key()
                         + describe(List.of(facet.request().filter()));
