@@ -7,8 +7,10 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.SearchPlanner;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.segment.DenseVectors;
 import java.lang.foreign.Arena;
@@ -101,9 +103,14 @@ final class ExampleSearch {
         if (query.maxScore() == Float.POSITIVE_INFINITY) {
             return false;
         }
-        RowCursor cursor = view.ascendingIds(0, 0, meter);
+        RowCursor cursor = view.hasShardKeys()
+                ? view.ascending(RowPosition.Order.ACROSS_KEYS, new RowPosition(), meter)
+                : view.ascendingIds(0, 0, meter);
         for (long step = 0; step < matches / ID_ORDER_DIVISOR && topK.threshold() > -query.maxScore(); step++) {
             int row = cursor.next();
+            if (row == StoreView.NO_ROW) {
+                break;
+            }
             scanRow(row);
             visited.set(row);
         }

@@ -2,6 +2,7 @@ package io.grape.vectors;
 
 import io.grape.platform.AddressSpace;
 import io.grape.vectors.query.RowCursor;
+import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.segment.NativeArray;
@@ -12,9 +13,12 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a store's rows in ascending unsigned order of id, by merging sorted runs of row numbers.
+ * Iterates over a store's rows in ascending order of id, by merging sorted runs of row numbers. An instance serves one
+ * order: that of the stored ids, or a {@link RowPosition.Order}.
  *
  * <p>Level n divides the rows into aligned runs of 64^n rows, each merged from 64 runs of the level below. A cursor
  * covers its snapshot with the longest complete runs, so starting it costs a binary search in at most 63 runs per
@@ -42,18 +46,28 @@ final class IdOrder {
 
     /** Returns the rows below {@code rowCount}, live or not, whose ids are at least the given one. */
     RowCursor cursor(int rowCount, long fromHigh, long fromLow, WorkMeter meter) {
-        for (int level = 1; level <= TOP_LEVEL; level++) {
-            buildRuns(level, rowCount, meter);
-        }
-        return merge(TOP_LEVEL, 0, rowCount, fromHigh, fromLow, meter);
+        return cursor(rowCount, new RowPosition().set(0, fromHigh, fromLow, 0), this::readStoredId, meter);
     }
 
-    private void buildRuns(int level, int rowCount, WorkMeter meter) {
+    private void readStoredId(RowPosition target, int row) {
+        long record = rows.verify(row);
+        target.set(0, RecordTable.field(record, StoreFiles.ID_HIGH), RecordTable.field(record, StoreFiles.ID_LOW), 0);
+    }
+
+    /** Returns the rows from {@code first} to the end of its section. All calls must read the same positions. */
+    RowCursor cursor(int rowCount, RowPosition first, ObjIntConsumer<RowPosition> reader, WorkMeter meter) {
+        for (int level = 1; level <= TOP_LEVEL; level++) {
+            buildRuns(level, rowCount, reader, meter);
+        }
+        return merge(TOP_LEVEL, 0, rowCount, first, reader, meter);
+    }
+
+    private void buildRuns(int level, int rowCount, ObjIntConsumer<RowPosition> reader, WorkMeter meter) {
         NativeArray target = levels[level - 1];
         for (int start = sortedRows.get(level - 1); rowCount - start >= runLength(level); ) {
             int end = start + runLength(level);
             target.ensureCapacity(end);
-            RowCursor merged = merge(level - 1, start, end, 0, 0, meter);
+            RowCursor merged = merge(level - 1, start, end, null, reader, meter);
             for (int position = start; position < end; position++) {
                 AddressSpace.ALL.set(ValueLayout.JAVA_INT, target.address(position), merged.next());
             }
@@ -65,14 +79,15 @@ final class IdOrder {
         return 1 << (FAN_OUT_BITS * level);
     }
 
-    private RowCursor merge(int maxLevel, int from, int to, long fromHigh, long fromLow, WorkMeter meter) {
-        PriorityQueue<Run> runs = new PriorityQueue<>((a, b) -> a.compareId(b.idHigh, b.idLow));
+    /** Merges the rest of the section that contains {@code first}, or all rows if that is null. */
+    private RowCursor merge(int maxLevel, int from, int to, @Nullable RowPosition first, ObjIntConsumer<RowPosition> reader, WorkMeter meter) {
+        PriorityQueue<Run> runs = new PriorityQueue<>((a, b) -> a.head.compare(b.head));
         int start = from;
         for (int level = maxLevel; level >= 0; level--) {
             for (; to - start >= runLength(level); start += runLength(level)) {
                 meter.charge(STEP_COST);
-                Run run = new Run(level, start);
-                if (run.seek(fromHigh, fromLow)) {
+                Run run = new Run(level, start, reader);
+                if (first == null ? run.moveTo(start) : run.seek(first)) {
                     runs.add(run);
                 }
             }
@@ -80,7 +95,7 @@ final class IdOrder {
         return () -> {
             meter.charge(STEP_COST);
             Run run = runs.poll();
-            if (run == null) {
+            if (run == null || (first != null && run.head.section() != first.section())) {
                 return StoreView.NO_ROW;
             }
             int row = run.row;
@@ -95,22 +110,23 @@ final class IdOrder {
     private final class Run {
         private final int level;
         private final int end;
+        private final ObjIntConsumer<RowPosition> reader;
+        private final RowPosition head = new RowPosition();
         private int position;
         private int row;
-        private long idHigh;
-        private long idLow;
 
-        Run(int level, int start) {
+        Run(int level, int start, ObjIntConsumer<RowPosition> reader) {
+            this.reader = reader;
             this.level = level;
             this.position = start;
             this.end = start + runLength(level);
         }
 
-        boolean seek(long fromHigh, long fromLow) {
+        boolean seek(RowPosition first) {
             int low = position;
             for (int high = end; low < high; ) {
                 moveTo((low + high) >>> 1);
-                if (compareId(fromHigh, fromLow) < 0) {
+                if (head.compare(first) < 0) {
                     low = position + 1;
                 } else {
                     high = position;
@@ -125,14 +141,8 @@ final class IdOrder {
             }
             position = next;
             row = level == 0 ? next : AddressSpace.ALL.get(ValueLayout.JAVA_INT, levels[level - 1].address(next));
-            long record = rows.verify(row);
-            idHigh = RecordTable.field(record, StoreFiles.ID_HIGH);
-            idLow = RecordTable.field(record, StoreFiles.ID_LOW);
+            reader.accept(head, row);
             return true;
-        }
-
-        int compareId(long high, long low) {
-            return idHigh == high ? Long.compareUnsigned(idLow, low) : Long.compareUnsigned(idHigh, high);
         }
     }
 }

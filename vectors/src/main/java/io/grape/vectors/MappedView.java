@@ -9,6 +9,7 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
+import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.query.RowScorer;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.StoreView;
@@ -142,6 +143,12 @@ final class MappedView implements StoreView {
     @Override
     public List<Column> columns() {
         return Arrays.stream(columns).map(StoredColumn::column).toList();
+    }
+
+    @Override
+    @HotPath
+    public boolean hasShardKeys() {
+        return StoreFiles.find(columns, Column.KEYED_ID.id()) != null;
     }
 
     @Override
@@ -284,6 +291,22 @@ final class MappedView implements StoreView {
                 row = all.next();
             }
             return NO_ROW;
+        };
+    }
+
+    @Override
+    public RowCursor ascending(RowPosition.Order order, RowPosition from, WorkMeter meter) {
+        requireActive();
+        Row scratch = new Row();
+        RowCursor all = store.idOrder(order)
+                .cursor(rowCount, from, (position, row) -> position.read(this, row, order, scratch), meter);
+        return () -> {
+            requireActive();
+            int row = all.next();
+            while (row != NO_ROW && !isLive(row)) {
+                row = all.next();
+            }
+            return row;
         };
     }
 

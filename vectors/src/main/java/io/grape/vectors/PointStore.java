@@ -13,6 +13,7 @@ import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
@@ -74,6 +75,7 @@ public final class PointStore implements AutoCloseable {
     private final ReaderPins.Pin scrubPin = pins.newPin();
     private final RowTable rows;
     private final IdOrder idOrder;
+    private final Map<RowPosition.Order, IdOrder> keyedOrders = new ConcurrentHashMap<>();
     private final Scrubber scrubber;
     private final IdMapLoader idMapLoader;
     private final MappedView writerView;
@@ -696,6 +698,10 @@ public final class PointStore implements AutoCloseable {
 
     IdOrder idOrder() {
         return idOrder;
+    }
+
+    IdOrder idOrder(RowPosition.Order order) {
+        return keyedOrders.computeIfAbsent(order, _ -> new IdOrder(rows));
     }
 
     @Nullable

@@ -2,6 +2,7 @@ package io.grape.vectors;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.TieOrder;
 
 /**
  * Collects the k best rows in a binary heap stored in parallel arrays, with the worst row at the root.
@@ -10,7 +11,7 @@ import io.grape.vectors.query.StoreView;
  * thread-safe.
  */
 final class TopK {
-    private final StoreView view;
+    private final TieOrder ties;
     private float[] keys = {};
     private int[] rows = {};
     private int limit;
@@ -19,7 +20,7 @@ final class TopK {
     private boolean hasTied;
 
     TopK(StoreView view) {
-        this.view = view;
+        this.ties = new TieOrder(view);
     }
 
     /** Clears the heap and sets its size and largest acceptable key. Allocates only if k exceeds the capacity. */
@@ -106,8 +107,7 @@ final class TopK {
             return key > keys[index];
         }
         hasTied = true;
-        int order = Long.compareUnsigned(view.idHigh(row), view.idHigh(rows[index]));
-        return order != 0 ? order > 0 : Long.compareUnsigned(view.idLow(row), view.idLow(rows[index])) > 0;
+        return ties.compare(row, rows[index]) > 0;
     }
 
     @HotPath

@@ -215,16 +215,6 @@ public final class Input {
         return isPresent() ? payload() : Payloads.empty();
     }
 
-    /** Returns the root of a request body. A shard key is refused because ignoring it would mix tenants. */
-    static Input request(JsonNode body) {
-        return of(body).withoutShardKey();
-    }
-
-    Input withoutShardKey() {
-        refuse("shard_key", "store the key in the payload and filter on it");
-        return this;
-    }
-
     /** Returns whether this is the given string. */
     public boolean is(String text) {
         return node.isString() && node.stringValue().equals(text);

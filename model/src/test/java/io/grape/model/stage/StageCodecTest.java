@@ -9,6 +9,9 @@ import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.QueryRequest;
@@ -30,7 +33,12 @@ class StageCodecTest {
     private static final StageResult.Statistics STATISTICS = new StageResult.Statistics(9, List.of(1L, 2L));
     private static final List<Stage> STAGES = List.of(
             Stage.Points.of(QueryRequest.text("red").using("words")).statistics(STATISTICS.plus(STATISTICS)),
-            Stage.Points.among(List.of(), QueryRequest.nearest(1, 2)).page(UUID_ID, 3),
+            Stage.Points.among(List.of(), QueryRequest.nearest(1, 2)).page(new IdPosition(UUID_ID, -1024), 3),
+            new Stage.Points(
+                    QueryRequest.sample().shardKey(ShardKeySelector.of(ShardKey.of("1"), ShardKey.of(1))),
+                    List.of(), null, 0, null, null, null, new IdRestriction(List.of(UUID_ID), true), true),
+            new Stage.Keys(null, -1024),
+            new Stage.Count(Filter.all(), ShardKeySelector.of()),
             new Stage.Points(
                     QueryRequest.sample(),
                     List.of(Map.of(UUID_ID, 0.5f)),
@@ -57,13 +65,15 @@ class StageCodecTest {
                     Vector.sparse(new int[] {-1}, new float[] {2}),
                     "m",
                     Vector.multi(new float[] {1})),
-            List.of("k", 4L));
+            List.of("k", 4L),
+            new KeyedId(ShardKey.of("a"), PointId.of(7)));
     private static final StagePlan PLAN = new StagePlan("acorn", false, 5, List.of("year"), 64, 1, 2);
     private static final List<StageResult> RESULTS = List.of(
             new StageResult.Points(
-                    List.of(HIT, HIT.rescored(Float.POSITIVE_INFINITY)), Metric.MANHATTAN, PointId.of(-1), PLAN),
+                    List.of(HIT, HIT.rescored(Float.POSITIVE_INFINITY)), Metric.MANHATTAN, new IdPosition(PointId.of(-1), -1024), PLAN),
             new StageResult.Points(List.of(), Metric.DOT, null, PLAN),
             new StageResult.Count(1L << 40),
+            new StageResult.Keys(List.of(ShardKey.of("a"), ShardKey.of(-1)), -1024L),
             STATISTICS,
             new StageResult.Facet(
                     List.of(new FacetCount(true, 1), new FacetCount(2L, 3), new FacetCount("x", 4)), true));
@@ -92,7 +102,7 @@ class StageCodecTest {
     @Test
     void hitKeepsOnlySelectedVectorsAndCountsAllOfThem() {
         assertThat(HIT.toHit(VectorSelector.of("s")).vectors()).containsOnlyKeys("s");
-        assertThat(HIT.sizeBytes()).isEqualTo(7 * 64 + 7 + 2 + 8 + 8 + 20);
+        assertThat(HIT.sizeBytes()).isEqualTo(7 * 64 + 7 + 2 + 8 + 8 + 20 + 64 + 2);
     }
 
     @Test

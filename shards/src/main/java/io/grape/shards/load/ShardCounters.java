@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 public final class ShardCounters {
     private final AtomicLongArray reads;
+    private final AtomicLongArray keyedSearches;
     private final AtomicLongArray writes;
     private final AtomicLongArray bytes;
     private final int totalIndex;
@@ -23,6 +24,7 @@ public final class ShardCounters {
     public ShardCounters(int shardCount) {
         totalIndex = shardCount;
         reads = new AtomicLongArray(shardCount + 1);
+        keyedSearches = new AtomicLongArray(shardCount + 1);
         writes = new AtomicLongArray(shardCount + 1);
         bytes = new AtomicLongArray(shardCount);
     }
@@ -32,6 +34,17 @@ public final class ShardCounters {
     public void recordRead(int shard) {
         reads.setRelease(shard, reads.getPlain(shard) + 1);
         reads.setRelease(totalIndex, reads.getPlain(totalIndex) + 1);
+    }
+
+    /** Records a search that covers only one shard, because it names a shard key. Thread-safe. */
+    public void recordKeyedSearch(int shard) {
+        keyedSearches.incrementAndGet(shard);
+        keyedSearches.incrementAndGet(totalIndex);
+    }
+
+    /** Returns the number of searches under the keys of a shard. */
+    public long keyedSearches(int shard) {
+        return keyedSearches.getAcquire(shard);
     }
 
     /** Records searches, each of which covers all the group's shards. Call from the reader thread. */
@@ -60,7 +73,7 @@ public final class ShardCounters {
 
     /** Returns the sum of all reads, searches and writes. The total is updated after the per-shard counters. */
     public long total() {
-        return reads.getAcquire(totalIndex) + writes.getAcquire(totalIndex) + searches;
+        return reads.getAcquire(totalIndex) + writes.getAcquire(totalIndex) + keyedSearches.getAcquire(totalIndex) + searches;
     }
 
     /** Returns the number of searches in the group. */

@@ -9,15 +9,18 @@ import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.query.RowScorer;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.TieOrder;
 import io.grape.vectors.query.WorkMeter;
 import java.lang.foreign.Arena;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PrimitiveIterator;
@@ -312,6 +315,19 @@ final class MemoryStore implements CollectionStore {
         }
 
         @Override
+        public RowCursor ascending(RowPosition.Order order, RowPosition from, WorkMeter meter) {
+            TreeMap<RowPosition, Integer> sorted = new TreeMap<>(RowPosition::compare);
+            rowsFrom(0, 0).forEach(row -> sorted.put(new RowPosition().read(this, row, order, new Row()), row));
+            sorted.keySet().removeIf(position -> position.section() != from.section());
+            Iterator<Integer> rows = sorted.tailMap(from).values().iterator();
+            return () -> rows.hasNext() ? rows.next() : NO_ROW;
+        }
+
+        private Comparator<Hit> tieOrder() {
+            return Comparator.comparing(Hit::row, new TieOrder(this)::compare);
+        }
+
+        @Override
         public RowScorer scorer(Column column, float[]... query) {
             return MaxSimScorer.of(this, column, query, Arena.ofAuto());
         }
@@ -330,7 +346,7 @@ final class MemoryStore implements CollectionStore {
                     .filter(row -> hasVector(row, column.id()) && (filter == null || filter.test(row)))
                     .mapToObj(row -> new Hit(row, score(column, scorer.similarity(row))))
                     .filter(hit -> !(sign * hit.score() > sign * parameters.scoreLimit()))
-                    .sorted(Comparator.comparingDouble(hit -> sign * hit.score()))
+                    .sorted(Comparator.<Hit>comparingDouble(hit -> sign * hit.score()).thenComparing(tieOrder()))
                     .limit(k)
                     .toList();
             return new ExactHits(hits, rowCount());
@@ -345,7 +361,7 @@ final class MemoryStore implements CollectionStore {
             List<Hit> hits = rowsFrom(0, 0)
                     .filter(row -> hasVector(row, column.id()) && (filter == null || filter.test(row)))
                     .mapToObj(row -> new Hit(row, query.score().of(scorers, row)))
-                    .sorted(Comparator.comparingDouble(hit -> 0 - hit.score()))
+                    .sorted(Comparator.<Hit>comparingDouble(hit -> 0 - hit.score()).thenComparing(tieOrder()))
                     .limit(k)
                     .toList();
             return new ExactHits(hits, rowCount());

@@ -55,6 +55,11 @@ public interface StoreView extends AutoCloseable {
     /** Returns the columns. No row has a value in any other column. */
     List<Column> columns();
 
+    /** Returns whether the rows belong to shard keys, so that their ids are not those of the application. */
+    default boolean hasShardKeys() {
+        return columns().contains(Column.KEYED_ID);
+    }
+
     /** Returns whether a row exists in the snapshot and is neither deleted nor replaced. */
     boolean isLive(int row);
 
@@ -107,6 +112,9 @@ public interface StoreView extends AutoCloseable {
 
     /** Like the other overload, but visits no id, live or not, whose high half is above the unsigned {@code lastHigh}. */
     RowCursor ascendingIds(long fromHigh, long fromLow, long lastHigh, WorkMeter meter);
+
+    /** Returns the live rows from a position to the end of its section. The store must have shard keys. */
+    RowCursor ascending(RowPosition.Order order, RowPosition from, WorkMeter meter);
 
     /**
      * Returns a scorer for a dense column and one query vector, or for a multi-vector column by MaxSim. The caller

@@ -203,7 +203,10 @@ public final class QueryCall implements StageTransport {
     public StageTransport to(String name) {
         checkDeadline();
         long remainingNs = deadlineNs - System.nanoTime();
-        CollectionInfo other = new CatalogClient(router.withTimeout(remainingNs)).get(name);
+        CatalogClient catalog = new CatalogClient(router.withTimeout(remainingNs));
+        CollectionInfo other = collection.schema().sharding() == Sharding.BY_KEY
+                ? catalog.findKeyed(name).orElseGet(() -> catalog.get(name))
+                : catalog.get(name);
         return other.id() == collection.id()
                 ? this
                 : new QueryCall(router, other, RequestView.ANY_NAME, options, deadlineNs);

@@ -88,6 +88,9 @@ final class ScatterPlan {
         BitSet shards = request.readShards();
         if (shards != null) {
             shards.stream().map(table::groupOf).forEach(selected::set);
+            // With a stale shard table, asking only the owners would skip the group that a position belongs to.
+            request.consistency().positions().forEach(position -> selected.set(position.groupId()));
+            selected.clear(RequestRouter.METADATA_GROUP);
             return;
         }
         Operation.Routing routing = request.operation().routing();

@@ -26,6 +26,7 @@ import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
+import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
@@ -188,11 +189,11 @@ class CoordinatorTest {
     @Test
     void scrollContinuesWhereAGroupCutItsPageShort() {
         reply(
-                new StageResult.Points(List.of(hit(1, 1)), Metric.DOT, PointId.of(3), PLAN),
+                new StageResult.Points(List.of(hit(1, 1)), Metric.DOT, IdPosition.first(PointId.of(3)), PLAN),
                 points(hit(2, 1), hit(4, 1)));
         reply(points(hit(3, 1)), points(hit(4, 1)));
         assertThat(coordinator.scroll(ScrollRequest.all())).extracting(Hit::id).isEqualTo(PointId.list(1, 2, 3, 4));
-        assertThat(sent(1).from()).isEqualTo(PointId.of(3));
+        assertThat(sent(1).from()).isEqualTo(IdPosition.first(PointId.of(3)));
     }
 
     @Test

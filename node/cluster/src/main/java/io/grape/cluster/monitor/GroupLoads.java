@@ -42,6 +42,7 @@ final class GroupLoads {
     /** A shard's last counter values and its work units since the previous sample. */
     private static final class ShardWork {
         private long reads;
+        private long keyedSearches;
         private long writes;
         private long bytes;
         private double readWork;
@@ -105,17 +106,19 @@ final class GroupLoads {
                 trackedShards.set(shard);
             }
             long newReads = counters.reads(shard) - work.reads;
+            long newKeyedSearches = counters.keyedSearches(shard) - work.keyedSearches;
             long newWrites = counters.writes(shard) - work.writes;
             long newBytes = counters.bytes(shard) - work.bytes;
             work.reads += newReads;
+            work.keyedSearches += newKeyedSearches;
             work.writes += newWrites;
             work.bytes += newBytes;
-            tracker.add(shard, LoadMetric.READS, newReads + (isOwned ? newSearches : 0));
+            tracker.add(shard, LoadMetric.READS, newReads + newKeyedSearches + (isOwned ? newSearches : 0));
             tracker.add(shard, LoadMetric.WRITES, newWrites);
             tracker.add(shard, LoadMetric.BYTES, newBytes);
             double rowFraction = (double) rowCount(rowCounts, shardContents, shard) / (double) totalRows;
             // A search is charged for every row, and a point read for one.
-            work.readWork = (double) newReads + (double) newSearches * rowFraction * (double) totalRows;
+            work.readWork = (double) newReads + (double) (newSearches + newKeyedSearches) * rowFraction * (double) totalRows;
             work.writeWork = (double) (newBytes + newWrites);
             totalReadWork += work.readWork;
             totalWriteWork += work.writeWork;

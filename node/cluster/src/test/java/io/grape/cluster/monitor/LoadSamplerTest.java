@@ -24,6 +24,16 @@ class LoadSamplerTest {
     private final RowCounts rowCounts = new RowCounts();
 
     @Test
+    void searchUnderAKeyLoadsOnlyItsShard() {
+        GroupLoads loads = new GroupLoads(1, 4, counters, () -> contents, () -> rowCounts, () -> 0, 0);
+        counters.recordKeyedSearch(1);
+        loads.collectCounters();
+        loads.sample(1000, 10, SECOND_NS);
+        assertThat(loads.shortRate(0, LoadMetric.CPU_NS)).isZero();
+        assertThat(loads.shortRate(1, LoadMetric.CPU_NS)).isEqualTo(10 * 1000);
+    }
+
+    @Test
     void convertsCountersToRatesAndCpuShares() {
         GroupLoads loads = new GroupLoads(1, 4, counters, () -> contents, () -> rowCounts, () -> 0, 0);
         counters.recordWrite(1, 100);

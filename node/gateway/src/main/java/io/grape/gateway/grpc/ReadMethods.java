@@ -7,6 +7,7 @@ import io.grape.codecs.Role;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.GroupsRequest;
@@ -112,8 +113,10 @@ final class ReadMethods {
 
     private static void count(RpcCall call) {
         Filter filter = ReadCodec.decodeCount(call.body());
+        ShardKeySelector keys = ReadCodec.decodeShardKey(call.body());
+        CollectionClient collection = keys == null ? call.collection() : call.collection().withShardKeys(keys);
         call.result(Points.CountResult.newBuilder()
-                .setCount(call.collection().count(filter).points())
+                .setCount(collection.count(filter).points())
                 .build());
     }
 

@@ -15,6 +15,7 @@ import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
 import io.grape.model.json.ResultCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.GroupsRequest;
@@ -137,7 +138,9 @@ final class ReadRoutes {
 
     private static JsonNode count(RestCall call) {
         Filter filter = ReadCodec.decodeCount(call.body());
-        return Trees.object().put("count", call.collection().count(filter).points());
+        ShardKeySelector keys = ReadCodec.decodeShardKey(call.body());
+        CollectionClient collection = keys == null ? call.collection() : call.collection().withShardKeys(keys);
+        return Trees.object().put("count", collection.count(filter).points());
     }
 
     private static JsonNode facet(RestCall call) {

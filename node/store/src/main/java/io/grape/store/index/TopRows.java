@@ -1,8 +1,8 @@
 package io.grape.store.index;
 
-import io.grape.model.PointId;
 import io.grape.model.Scalars;
 import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.TieOrder;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.IntPredicate;
@@ -10,22 +10,21 @@ import java.util.stream.Stream;
 
 /** Keeps the entries with the best keys, and breaks ties by ascending id. Not thread-safe. */
 final class TopRows {
-    private final StoreView store;
     private final int limit;
     private final boolean descending;
     private final Comparator<Entry> order;
     private final PriorityQueue<Entry> worstFirst;
 
     /** The value orders entries whose keys are equal because they are rounded. */
-    record Entry(int row, long key, Number value, PointId id) {}
+    record Entry(int row, long key, Number value) {}
 
     TopRows(StoreView store, int limit, boolean descending) {
         Comparator<Entry> byKey =
                 Comparator.comparingLong(Entry::key).thenComparing(Entry::value, Scalars::compareNumbers);
-        this.store = store;
+        TieOrder ties = new TieOrder(store);
         this.limit = limit;
         this.descending = descending;
-        this.order = (descending ? byKey.reversed() : byKey).thenComparing(Entry::id);
+        this.order = (descending ? byKey.reversed() : byKey).thenComparing((a, b) -> ties.compare(a.row(), b.row()));
         this.worstFirst = new PriorityQueue<>(order.reversed());
     }
 
@@ -51,7 +50,7 @@ final class TopRows {
         if (!isCompetitive(key)) {
             return;
         }
-        Entry entry = new Entry(row, key, value, new PointId(store.idHigh(row), store.idLow(row)));
+        Entry entry = new Entry(row, key, value);
         if ((worstFirst.size() < limit || order.compare(entry, worstFirst.element()) < 0) && accepts.test(row)) {
             worstFirst.add(entry);
             if (worstFirst.size() > limit) {

@@ -115,8 +115,7 @@ public final class VisibleRows {
     }
 
     /** Returns the keys that the request names, or null for all. */
-    @Nullable
-    List<StoredIds> keys() {
+    public @Nullable List<StoredIds> keys() {
         return keys;
     }
 

@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.NamedGetDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.model.PointId;
+import io.grape.model.schema.Sharding;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
@@ -78,6 +79,9 @@ final class GetHandler implements ReadHandler {
         }
         if (!collection.matchesName(request.nameHash())) {
             return ErrorCode.STALE_CATALOG;
+        }
+        if (collection.schema().sharding() == Sharding.BY_KEY) {
+            return Rejections.needsKeyedRead(request, collection);
         }
         boolean withVectors = get.withVectors() == BooleanType.TRUE;
         GetDecoder.PointsDecoder points = get.points();

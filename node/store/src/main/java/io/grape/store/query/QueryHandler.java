@@ -10,6 +10,7 @@ import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
+import io.grape.shards.ShardCoverage;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.index.PayloadSearcher;
@@ -66,6 +67,7 @@ final class QueryHandler implements ReadHandler {
         if (!collection.matchesName(query.nameHash())) {
             return ErrorCode.STALE_CATALOG;
         }
+        StageShards shards = new StageShards(stages, group.data().shards(), collection.id());
         long index = group.appliedIndex().getAsLong();
         StoreView view = views.get(group.groupId(), collection).begin();
         List<StageResult> results;
@@ -75,14 +77,13 @@ final class QueryHandler implements ReadHandler {
             if (code != ErrorCode.OK) {
                 return code;
             }
-            results = run(stages, collection, view, meter);
+            results = run(stages, shards, collection, view, meter);
         } finally {
             meter.trace().addRowsRead(view.rowsRead());
             view.end();
         }
-        ownership.recordSearches(
-                (int) stages.stream().filter(Stage.Points.class::isInstance).count());
-        return send(request, group.groupId(), index, results);
+        shards.recordLoad();
+        return send(request, group.groupId(), index, shards.coverage(ownership.coverage()), results);
     }
 
     @Override
@@ -90,7 +91,7 @@ final class QueryHandler implements ReadHandler {
         return true;
     }
 
-    private List<StageResult> run(List<Stage> stages, Collection collection, StoreView view, ReadMeter meter) {
+    private List<StageResult> run(List<Stage> stages, StageShards shards, Collection collection, StoreView view, ReadMeter meter) {
         boolean ownsAllShards = ownership.coverage().count()
                 == context.groups().router().table().shardCount();
         var schema = collection.schema();
@@ -102,7 +103,9 @@ final class QueryHandler implements ReadHandler {
                     reservation::growTo);
             List<StageResult> results = new ArrayList<>();
             meter.trace().setPlan(() -> PlanText.ofRead(stages, results));
-            stages.forEach(stage -> results.add(executor.execute(stage)));
+            for (int i = 0; i < stages.size(); i++) {
+                results.add(executor.execute(stages.get(i), shards.ownedKeys(i)));
+            }
             return results;
         } catch (VectorsException failure) {
             throw switch (failure.reason()) {
@@ -115,9 +118,9 @@ final class QueryHandler implements ReadHandler {
         }
     }
 
-    private ErrorCode send(RequestView request, int groupId, long index, List<StageResult> results) {
-        // The coordinator can remove duplicate hits of a shard that two groups serve, but not duplicate counts.
-        DirectBuffer sealed = results.stream().allMatch(StageResult.Points.class::isInstance)
+    private ErrorCode send(RequestView request, int groupId, long index, ShardCoverage coverage, List<StageResult> results) {
+        // The coordinator can remove duplicate hits and keys of a shard that two groups serve, but not duplicate counts.
+        DirectBuffer sealed = results.stream().allMatch(result -> result instanceof StageResult.Points || result instanceof StageResult.Keys)
                 ? ownership.sealedShards()
                 : ReadableShards.NONE.sealed();
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer(1024);
@@ -127,8 +130,8 @@ final class QueryHandler implements ReadHandler {
                 .correlationId(request.correlationId())
                 .groupId(groupId)
                 .index(index)
-                .shardCount(ownership.coverage().count())
-                .shardsHash(ownership.coverage().hash())
+                .shardCount(coverage.count())
+                .shardsHash(coverage.hash())
                 .putSealedShards(sealed, 0, sealed.capacity());
         var body = new ExpandableDirectBufferOutputStream(frame, reply.limit() + QueryReplyEncoder.bodyHeaderLength());
         StageResultCodec.encode(results, body);

@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyEncoder;
+import io.grape.model.schema.Sharding;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Rejections;
@@ -52,6 +53,9 @@ final class SearchBatchHandler implements ReadHandler {
         Collection collection = group.data().catalog().byId(request.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
+        }
+        if (collection.schema().sharding() == Sharding.BY_KEY) {
+            return Rejections.needsKeyedRead(request, collection);
         }
         DirectBuffer message = request.buffer();
         int length = request.decode(batch).vectorsLength();

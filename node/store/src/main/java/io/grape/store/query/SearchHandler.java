@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
+import io.grape.model.schema.Sharding;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardCoverage;
 import io.grape.store.catalog.Collection;
@@ -104,6 +105,9 @@ final class SearchHandler implements ReadHandler {
     private ErrorCode validate(RequestView request, Collection collection, int vectorOffset, int vectorLength) {
         if (!collection.matchesName(request.nameHash())) {
             return ErrorCode.STALE_CATALOG;
+        }
+        if (collection.schema().sharding() == Sharding.BY_KEY) {
+            return Rejections.needsKeyedRead(request, collection);
         }
         int maxK = context.limits().maxK();
         if (search.k() < 1 || search.k() > maxK) {

@@ -128,4 +128,12 @@ public final class Rejections {
     private static float norm(double squaredNorm) {
         return (float) Math.sqrt(squaredNorm);
     }
+
+    /** Rejects a read whose reply has no room for shard keys, and would list stored ids instead of the application's. */
+    public static ErrorCode needsKeyedRead(RequestView request, Collection collection) {
+        return request.reject(
+                ErrorCode.BAD_REQUEST,
+                "collection '" + collection.name()
+                        + "' has custom sharding, which plain reads do not support; use query or retrieve instead");
+    }
 }

@@ -12,6 +12,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.query.Expression;
 import io.grape.model.query.Query;
 import io.grape.store.filter.CompiledFilter;
+import io.grape.store.filter.SortedArrays;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import java.util.IdentityHashMap;
@@ -75,10 +76,10 @@ final class FormulaScorer implements IntToDoubleFunction {
         return conditions
                 .computeIfAbsent(filter, compiler)
                 .test(
-                        view.idHigh(row),
-                        view.idLow(row),
+                        () -> context.positionOf(row, new Row()).id(),
                         this::payload,
                         column -> view.hasVector(row, column),
+                        new SortedArrays(),
                         context.meter());
     }
 
@@ -161,7 +162,7 @@ final class FormulaScorer implements IntToDoubleFunction {
         }
         JsonNode fallback = formula.defaults().get(path.toString());
         if (fallback == null) {
-            throw ModelException.badRequest("point " + context.idOf(row) + " has no value for formula variable "
+            throw ModelException.badRequest("point " + context.describe(row) + " has no value for formula variable "
                     + Checks.quote(path.toString()) + "; add one to the formula's defaults");
         }
         return fallback;
@@ -170,7 +171,7 @@ final class FormulaScorer implements IntToDoubleFunction {
     private <T> T require(@Nullable T value, Object variable, String expected) {
         if (value == null) {
             throw ModelException.badRequest("formula variable " + Checks.quote(variable.toString()) + " is not "
-                    + expected + " for point " + context.idOf(row)
+                    + expected + " for point " + context.describe(row)
                     + "; correct the payload or the default, or exclude the point with a filter");
         }
         return value;
@@ -179,7 +180,7 @@ final class FormulaScorer implements IntToDoubleFunction {
     private double requireFinite(double value, Expression term) {
         if (!Double.isFinite(value)) {
             throw ModelException.badRequest(
-                    "formula term " + Checks.quote(term.toString()) + " is " + value + " for point " + context.idOf(row)
+                    "formula term " + Checks.quote(term.toString()) + " is " + value + " for point " + context.describe(row)
                             + ", but must be finite; check its operands, or set by_zero_default on a division");
         }
         return value;

@@ -13,7 +13,9 @@ import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;
 import io.grape.store.filter.CompiledFilter;
 import io.grape.store.filter.PayloadReader;
+import io.grape.store.filter.SortedArrays;
 import io.grape.store.index.RowSelection;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -258,8 +260,8 @@ final class GroupRanker {
         }
     }
 
-    private static StageHit hitOf(RowRanker.Entry entry, List<Object> keys) {
-        return new StageHit(entry.id(), 0, (float) entry.score(), entry.orderValue(), NO_PAYLOAD, Map.of(), keys);
+    private StageHit hitOf(RowRanker.Entry entry, List<Object> keys) {
+        return new StageHit(entry.id(), 0, (float) entry.score(), entry.orderValue(), NO_PAYLOAD, Map.of(), keys, reader.keyedIdOf(entry.row()));
     }
 
     /** Drops the hits that the grouping does not select, and returns the others by key. */
@@ -288,10 +290,10 @@ final class GroupRanker {
         }
         boolean matches = !keys.isEmpty()
                 && filter.test(
-                        view.idHigh(row),
-                        view.idLow(row),
+                        () -> context.positionOf(row, new Row()).id(),
                         () -> payload,
                         column -> view.hasVector(row, column),
+                        new SortedArrays(),
                         context.meter());
         return matches ? keys : List.of();
     }

@@ -3,6 +3,7 @@ package io.grape.store.stage;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Vector;
+import io.grape.model.key.KeyedId;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.stage.Stage;
@@ -68,9 +69,15 @@ final class HitReader {
                 entry.orderValue(),
                 payload,
                 vectors,
-                groupBy == null ? List.of() : keysAt(groupBy, Payloads.parse(json)));
+                groupBy == null ? List.of() : keysAt(groupBy, Payloads.parse(json)),
+                keyedIdOf(entry.row()));
         context.meter().charge(hit.sizeBytes() + (isParsed ? (long) StageContext.JSON_BYTE_COST * json.length : 0));
         return hit;
+    }
+
+    @Nullable
+    KeyedId keyedIdOf(int row) {
+        return context.keyedIdOf(row, stored);
     }
 
     private static Vector vectorOf(Row row, Column column) {

@@ -7,11 +7,14 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.stage.IdPosition;
+import io.grape.model.stage.IdRestriction;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Similarity;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StagePlan;
 import io.grape.store.index.RowSelection;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
@@ -23,8 +26,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class RowRanker {
     private final Stage.Points stage;
     private final QueryRequest request;
     private final RowSelection selection;
+    private final Row scratch = new Row();
     private Metric metric = Metric.DOT;
     private String strategy = EXACT_SCAN;
     private long scanned;
@@ -57,19 +59,34 @@ final class RowRanker {
         this.view = context.view();
         this.stage = stage;
         this.request = stage.request();
-        this.selection =
-                stage.prefetched().isEmpty() ? matches : context.searcher().restrict(matches, prefetchedRows());
+        this.selection = restrict(matches);
     }
 
-    private RoaringBitmap prefetchedRows() {
+    private RowSelection restrict(RowSelection matches) {
+        RowSelection rows = matches;
+        // A retrieval lists the application's ids, which KeyedIdScan looks up.
+        boolean listsStoredIds = !context.hasShardKeys() || !(request.query() instanceof Query.IdOrder);
+        if (listsStoredIds && !stage.prefetched().isEmpty()) {
+            RoaringBitmap prefetched = new RoaringBitmap();
+            stage.prefetched().forEach(scores -> prefetched.or(rowsOf(scores.keySet())));
+            rows = context.searcher().restrict(rows, prefetched);
+        }
+        IdRestriction restriction = stage.restriction();
+        if (restriction == null) {
+            return rows;
+        }
+        RoaringBitmap listed = rowsOf(restriction.storedIds());
+        return context.searcher()
+                .restrict(rows, restriction.excludes() ? RoaringBitmap.andNot(rows.candidates(), listed) : listed);
+    }
+
+    private RoaringBitmap rowsOf(Iterable<PointId> storedIds) {
         RoaringBitmap rows = new RoaringBitmap();
-        for (Map<PointId, Float> scores : stage.prefetched()) {
-            for (PointId id : scores.keySet()) {
-                context.meter().charge(StageContext.ROW_COST);
-                int row = view.find(id.high(), id.low());
-                if (row != StoreView.NO_ROW) {
-                    rows.add(row);
-                }
+        for (PointId id : storedIds) {
+            context.meter().charge(StageContext.ROW_COST);
+            int row = view.find(id.high(), id.low());
+            if (row != StoreView.NO_ROW) {
+                rows.add(row);
             }
         }
         return rows;
@@ -193,7 +210,12 @@ final class RowRanker {
     }
 
     private List<Entry> byId(int limit) {
-        PointId from = Objects.requireNonNullElse(stage.from(), PointId.of(0));
+        if (context.hasShardKeys()) {
+            strategy = "id_order";
+            List<Integer> rows = new KeyedIdScan(context, stage, selection, limit, this::countRow).rows();
+            return rows.stream().map(row -> entry(row, NO_SCORE)).toList();
+        }
+        PointId from = stage.from() == null ? PointId.of(0) : stage.from().id();
         if (!selection.isAll()) {
             // Walking the ids takes about limit * size / candidates steps, and scanning takes one per candidate.
             long candidates = selection.candidates().getLongCardinality();
@@ -215,7 +237,7 @@ final class RowRanker {
 
     /** Scores every selected row, and skips those that score NaN. */
     private List<Entry> scan(IntToDoubleFunction scorer, int limit) {
-        Comparator<Entry> order = Ranking.byScore(Ranking.isAscending(metric), Entry::score, Entry::id);
+        Comparator<Entry> order = Ranking.byScore(Ranking.isAscending(metric), Entry::score, this::positionOf);
         PriorityQueue<Entry> worstFirst = new PriorityQueue<>(order.reversed());
         for (IntIterator rows = selection.rows().getIntIterator(); rows.hasNext(); ) {
             countRow();
@@ -230,6 +252,10 @@ final class RowRanker {
             }
         }
         return worstFirst.stream().sorted(order).toList();
+    }
+
+    private IdPosition positionOf(Entry entry) {
+        return context.hasShardKeys() ? context.positionOf(entry.row(), scratch) : IdPosition.first(entry.id());
     }
 
     private void countRow() {

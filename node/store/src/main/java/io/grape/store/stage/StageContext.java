@@ -6,14 +6,21 @@ import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.StoredIds;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
+import io.grape.model.stage.IdPosition;
+import io.grape.store.filter.KeyedRows;
 import io.grape.store.index.PayloadSearcher;
 import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the stages of one request read.
@@ -22,7 +29,7 @@ import java.util.List;
  * @param schema the collection's schema
  * @param searcher evaluates filters on the snapshot
  * @param meter pauses or cancels the request
- * @param ownsAllShards whether the snapshot holds the whole collection
+ * @param ownsAllShards whether the snapshot holds the whole collection, or all the keys that a stage names
  * @param share see {@link io.grape.vectors.query.SearchParameters#share(double)}
  */
 public record StageContext(
@@ -41,6 +48,33 @@ public record StageContext(
 
     PointId idOf(int row) {
         return new PointId(view.idHigh(row), view.idLow(row));
+    }
+
+    /** Returns the shard key and the application's id of a point, or null without custom sharding. */
+    @Nullable
+    KeyedId keyedIdOf(int row, Row scratch) {
+        return hasShardKeys() ? KeyedRows.identity(view, row, scratch) : null;
+    }
+
+    IdPosition positionOf(int row, Row scratch) {
+        return hasShardKeys()
+                ? new IdPosition(KeyedRows.pointId(view, row, scratch), view.idHigh(row) & StoredIds.PREFIX_MASK)
+                : IdPosition.first(idOf(row));
+    }
+
+    /** Names a point in an error message. */
+    String describe(int row) {
+        KeyedId keyed = keyedIdOf(row, new Row());
+        return keyed == null ? idOf(row).toString() : keyed.id() + " of shard key " + keyed.key();
+    }
+
+    boolean hasShardKeys() {
+        return schema.sharding() == Sharding.BY_KEY;
+    }
+
+    /** Returns the context of a stage that names keys, of which the group owns the given ones. */
+    StageContext withinKeys(List<StoredIds> keys, boolean ownsAllKeys) {
+        return new StageContext(view, schema, searcher.withinKeys(keys), meter, ownsAllKeys);
     }
 
     Column columnOf(VectorColumn vector) {

@@ -3,14 +3,21 @@ package io.grape.store.stage;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
-import io.grape.model.PointId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.IndexType;
+import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
+import io.grape.store.filter.KeyedRows;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.RowCursor;
+import io.grape.vectors.query.RowPosition;
+import io.grape.vectors.query.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -23,7 +30,10 @@ public final class StageExecutor {
     /** The page of a group that has all points of the read. What one atomic write stored must fit in one snapshot. */
     private static final int SOLE_PAGE_BYTES = 16 << 20;
 
-    private final StageContext context;
+    private static final int PAGE_KEYS = 4096;
+
+    private final StageContext allKeys;
+    private final Row scratch = new Row();
     private final int maxK;
     private final int maxBytes;
     private final LongConsumer onGrowth;
@@ -36,19 +46,32 @@ public final class StageExecutor {
      */
     public StageExecutor(StageContext context, int maxK, int maxBytes, LongConsumer onGrowth) {
         this.onGrowth = onGrowth;
-        this.context = context;
+        this.allKeys = context;
         this.maxK = maxK;
         this.maxBytes = maxBytes;
     }
 
     /**
-     * Executes one stage.
+     * Executes one stage in a group that owns every shard key that the stage names.
      *
      * @throws GrapeException if the stage does not fit the schema or exceeds a limit
      */
     public StageResult execute(Stage stage) {
+        List<ShardKey> named = stage.namedKeys();
+        return execute(stage, named == null ? List.of() : named.stream().map(StoredIds::new).toList());
+    }
+
+    /**
+     * Executes one stage.
+     *
+     * @param ownedKeys those of the stage's shard keys whose shards the group serves
+     * @throws GrapeException if the stage does not fit the schema, exceeds a limit or reads a key that does not exist
+     */
+    public StageResult execute(Stage stage, List<StoredIds> ownedKeys) {
+        StageContext context = contextOf(stage, ownedKeys);
         return switch (stage) {
-            case Stage.Points points -> points(points);
+            case Stage.Points points -> points(context, points);
+            case Stage.Keys keys -> keys.shardKey() == null ? listKeys(keys.fromPrefix()) : findKeys(ownedKeys);
             case Stage.Count count ->
                 new StageResult.Count(
                         count.filter().isAll()
@@ -59,11 +82,56 @@ public final class StageExecutor {
                                         .getLongCardinality());
             case Stage.IndexedPoints indexed ->
                 new StageResult.Count(context.searcher().indexedPoints(indexed.key()));
-            case Stage.Facet facet -> facet(facet);
+            case Stage.Facet facet -> facet(context, facet);
         };
     }
 
-    private StageResult points(Stage.Points stage) {
+    private StageContext contextOf(Stage stage, List<StoredIds> ownedKeys) {
+        List<ShardKey> named = stage.namedKeys();
+        if (named == null) {
+            return allKeys;
+        }
+        if (!allKeys.hasShardKeys()) {
+            throw Stage.needsCustomSharding();
+        }
+        for (StoredIds key : ownedKeys) {
+            if (!(stage instanceof Stage.Keys) && !exists(key)) {
+                throw KeyedRows.unknownKey(key.key());
+            }
+        }
+        return allKeys.withinKeys(ownedKeys, ownedKeys.size() == named.size());
+    }
+
+    private boolean exists(StoredIds key) {
+        allKeys.meter().charge(StageContext.ROW_COST);
+        return KeyedRows.exists(allKeys.view(), key, scratch);
+    }
+
+    private StageResult findKeys(List<StoredIds> keys) {
+        return new StageResult.Keys(keys.stream().filter(this::exists).map(StoredIds::key).toList(), null);
+    }
+
+    private StageResult listKeys(long fromPrefix) {
+        List<ShardKey> keys = new ArrayList<>();
+        if (!allKeys.hasShardKeys()) {
+            return new StageResult.Keys(keys, null);
+        }
+        StoreView view = allKeys.view();
+        RowPosition first = new RowPosition().set(RowPosition.KEY_RECORDS, 0, 0, fromPrefix);
+        RowCursor records = view.ascending(RowPosition.Order.PER_KEY, first, allKeys.meter());
+        for (int row = records.next(); row != StoreView.NO_ROW; row = records.next()) {
+            if (keys.size() == PAGE_KEYS) {
+                return new StageResult.Keys(keys, view.idHigh(row));
+            }
+            if (!allKeys.searcher().visible().hidden().contains(view.idHigh(row), view.idLow(row))) {
+                keys.add(KeyedRows.key(view, row, scratch));
+                addBytes(keys.getLast().toBytes().length);
+            }
+        }
+        return new StageResult.Keys(keys, null);
+    }
+
+    private StageResult points(StageContext context, Stage.Points stage) {
         QueryRequest request = stage.request();
         boolean isPaged = request.query() instanceof Query.IdOrder;
         HitReader reader = new HitReader(context, stage);
@@ -89,10 +157,12 @@ public final class StageExecutor {
         }
         List<StageHit> hits = new ArrayList<>();
         long pageEnd = bytes + (context.ownsAllShards() ? SOLE_PAGE_BYTES : PAGE_BYTES);
-        PointId next = null;
+        IdPosition next = null;
         for (RowRanker.Entry entry : entries) {
             if (isPaged && (hits.size() == maxK || bytes >= pageEnd)) {
-                next = entry.id();
+                IdPosition omitted = context.positionOf(entry.row(), scratch);
+                // Otherwise another group could return the id in this page, and this group again in the next.
+                next = stage.distinctIds() ? IdPosition.first(omitted.id()) : omitted;
                 break;
             }
             hits.add(reader.read(entry));
@@ -110,7 +180,7 @@ public final class StageExecutor {
         return new StageResult.Points(hits, ranker.metric(), null, ranker.plan());
     }
 
-    private StageResult facet(Stage.Facet stage) {
+    private StageResult facet(StageContext context, Stage.Facet stage) {
         FacetRequest request = stage.request();
         Checks.range("facet limit", request.limit(), 1, FacetCollector.MAX_LIMIT);
         context.requireIndex(
