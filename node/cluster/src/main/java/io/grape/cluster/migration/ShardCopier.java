@@ -5,7 +5,7 @@ import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.migration.CopyRoundSender;
-import io.grape.store.migration.ShardRows;
+import io.grape.store.migration.ShardScope;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.DamagedPoints;
 import io.grape.vectors.model.DamagedPointException;
@@ -34,7 +34,7 @@ final class ShardCopier {
     private final int nodeId;
     private final MigrationProposer proposer;
     private final MigrationMeter meter;
-    private final ShardRows shardRows;
+    private final int shardCount;
     private final int chunkBytes;
     private final Int2ObjectHashMap<Round> rounds = new Int2ObjectHashMap<>();
 
@@ -66,7 +66,7 @@ final class ShardCopier {
         this.nodeId = nodeId;
         this.proposer = proposer;
         this.meter = meter;
-        this.shardRows = new ShardRows(Integer.numberOfTrailingZeros(shardCount));
+        this.shardCount = shardCount;
         this.chunkBytes = chunkBytes;
     }
 
@@ -183,7 +183,7 @@ final class ShardCopier {
                 nextAttempt(lastAttempt, toNode == nodeId),
                 sealed);
         Round round = new Round(
-                new CopyRoundSender(new GroupSource(source, sourceShards), shardRows, plan, chunkBytes),
+                new CopyRoundSender(new GroupSource(source, sourceShards), new ShardScope(entry.shard(), shardCount), plan, chunkBytes),
                 toNode,
                 stallTimeoutNs,
                 nowNs);

@@ -22,11 +22,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Not thread-safe.
  */
-final class ChunkRows {
-    static final int ROW = 0;
-    static final int DELETED = 1;
-    static final int SEALED_STATE = 2;
-    static final int HEADER_BYTES = 12;
+public final class ChunkRows {
+    /** Kind of an entry that holds a row. */
+    public static final int ROW = 0;
+    /** Kind of an entry that holds the id of a deleted point. */
+    public static final int DELETED = 1;
+    /** Kind of an entry that holds a {@link SealedState}. */
+    public static final int SEALED_STATE = 2;
+    /** Size of a {@link Header}. */
+    public static final int HEADER_BYTES = 12;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /** Grows on demand, because most rounds after the first carry at most one row. */
@@ -36,14 +40,16 @@ final class ChunkRows {
     private int end;
     private int count;
 
-    record Header(int length, int kind, int collectionId) {
-        static Header of(DirectBuffer bytes) {
+    /** The fields that precede the body of an entry. */
+    public record Header(int length, int kind, int collectionId) {
+        /** Decodes the start of a buffer. */
+    public static Header of(DirectBuffer bytes) {
             return new Header(bytes.getInt(0, ORDER), bytes.getInt(4, ORDER), bytes.getInt(8, ORDER));
         }
     }
 
     /** Returns the number of unsent bytes. */
-    int length() {
+    public int length() {
         return end - start;
     }
 
@@ -52,13 +58,15 @@ final class ChunkRows {
         return count;
     }
 
-    void put(int kind, int collectionId, Row row) {
+    /** Appends a row or a deletion. */
+    public void put(int kind, int collectionId, Row row) {
         putHeader(row.encodedLength(), kind, collectionId);
         end += row.encode(buffer, end);
         count++;
     }
 
-    void putSealedState(byte[] state) {
+    /** Appends an encoded {@link SealedState}. */
+    public void putSealedState(byte[] state) {
         putHeader(state.length, SEALED_STATE, 0);
         buffer.putBytes(end, state);
         end += state.length;
@@ -77,7 +85,7 @@ final class ChunkRows {
     }
 
     /** Returns the first unsent bytes. */
-    DirectBuffer peek(int length) {
+    public DirectBuffer peek(int length) {
         return new UnsafeBuffer(buffer.byteArray(), start, length);
     }
 
@@ -89,7 +97,7 @@ final class ChunkRows {
     }
 
     /** Removes bytes that have been sent. */
-    void consume(int length) {
+    public void consume(int length) {
         start += length;
         count = 0;
     }

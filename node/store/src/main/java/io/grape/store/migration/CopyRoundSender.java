@@ -12,7 +12,6 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +38,8 @@ public final class CopyRoundSender implements AutoCloseable {
     private static final int MAX_CHUNKS_IN_FLIGHT = 4;
 
     private final ShardSource source;
-    private final ShardRows shardRows;
+    private final ShardScope scope;
     private final Plan plan;
-    private final BitSet shard = new BitSet();
     private final int chunkBytes;
     private final ChunkRows chunk = new ChunkRows();
     private final Map<Integer, PointReader> readers = new HashMap<>();
@@ -68,16 +66,15 @@ public final class CopyRoundSender implements AutoCloseable {
 
     /**
      * @param source replica to read from
-     * @param shardRows selects the shard's rows
+     * @param scope selects the shard's rows
      * @param plan round to send
      * @param chunkBytes size at which a chunk is sent
      */
-    public CopyRoundSender(ShardSource source, ShardRows shardRows, Plan plan, int chunkBytes) {
+    public CopyRoundSender(ShardSource source, ShardScope scope, Plan plan, int chunkBytes) {
         this.chunkBytes = chunkBytes;
         this.source = source;
-        this.shardRows = shardRows;
+        this.scope = scope;
         this.plan = plan;
-        this.shard.set(plan.shard());
         if (plan.from() == 0) {
             pendingCollections.addAll(source.catalog().all());
         }
@@ -175,13 +172,8 @@ public final class CopyRoundSender implements AutoCloseable {
 
     /** Scans for the shard's next row in a collection, and returns the cost to charge to the step. */
     private int visit(Collection collection) {
-        PointReader reader = readers.get(collection.id());
-        if (reader == null) {
-            reader = collection.store().newReader();
-            reader.rewindTo(shard);
-            readers.put(collection.id(), reader);
-        }
-        switch (reader.next(ROWS_PER_POLL, shardRows.filter(plan.shard(), collection.id()))) {
+        PointReader reader = readers.computeIfAbsent(collection.id(), _ -> scope.scan(collection.store()));
+        switch (reader.next(ROWS_PER_POLL, scope.filter(collection.id()))) {
             case END -> pendingCollections.remove();
             case POINT -> {
                 chunk.put(ChunkRows.ROW, collection.id(), reader.row());

@@ -26,7 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  */
 public final class SealedState {
-    static final SealedState EMPTY = new SealedState(Set.of(), Map.of());
+    /** The state without columns or clients. */
+    public static final SealedState EMPTY = new SealedState(Set.of(), Map.of());
 
     private final Set<Long> parts;
     private final Map<Long, byte[]> clients;
@@ -52,7 +53,8 @@ public final class SealedState {
         return digestOfParts(rows::get);
     }
 
-    ContentDigest digestOfParts(Function<Long, ContentDigest> digestOfPart) {
+    /** Like {@link #digest}, with the rows given by part. */
+    public ContentDigest digestOfParts(Function<Long, ContentDigest> digestOfPart) {
         RowDigest windows = new RowDigest();
         clients.forEach((clientId, window) -> windows.beginRow(0, 0, clientId, 0)
                 .update(new UnsafeBuffer(window), 0, window.length)
@@ -60,7 +62,8 @@ public final class SealedState {
         return parts.stream().map(digestOfPart).reduce(windows.digest(), ContentDigest::plus);
     }
 
-    void mergeClientsInto(GroupRows rows, long index) {
+    /** Adds the deduplication windows to a group, as part of the entry at {@code index}. */
+    public void mergeClientsInto(GroupRows rows, long index) {
         clients.forEach((clientId, window) ->
                 rows.deduplicator().merge(clientId, ByteBuffer.wrap(window).order(ByteOrder.LITTLE_ENDIAN), index));
     }
@@ -75,7 +78,7 @@ public final class SealedState {
     }
 
     /** Decodes the output of {@link #encode}, or throws {@link IllegalArgumentException} if it is malformed. */
-    static SealedState decode(DirectBuffer bytes) {
+    public static SealedState decode(DirectBuffer bytes) {
         ByteCursor in = new ByteCursor(bytes, 0, bytes.capacity());
         SealedState state = new SealedState(new TreeSet<>(), new TreeMap<>());
         for (int remaining = in.getCount(Long.BYTES); remaining > 0; remaining--) {

@@ -19,12 +19,12 @@ public final class ShardDigest {
     private final Map<Long, ContentDigest> parts = new TreeMap<>();
 
     /** Identifies a column. The {@link Row#PAYLOAD} part covers every row, with or without a payload. */
-    static long part(int collectionId, int columnId) {
+    public static long part(int collectionId, int columnId) {
         return (long) collectionId << Integer.SIZE | Integer.toUnsignedLong(columnId);
     }
 
     /** Returns the parts that exist in a catalog. Apply thread only. */
-    static Set<Long> partsOf(Catalog<Collection> catalog) {
+    public static Set<Long> partsOf(Catalog<Collection> catalog) {
         Set<Long> parts = new TreeSet<>();
         for (Collection collection : catalog.all()) {
             parts.add(part(collection.id(), Row.PAYLOAD));
@@ -33,11 +33,13 @@ public final class ShardDigest {
         return parts;
     }
 
-    void add(int collectionId, Row row) {
+    /** Adds a row. */
+    public void add(int collectionId, Row row) {
         update(collectionId, row, 1);
     }
 
-    void remove(int collectionId, Row row) {
+    /** Subtracts a row that was added. */
+    public void remove(int collectionId, Row row) {
         update(collectionId, row, -1);
     }
 
@@ -62,21 +64,24 @@ public final class ShardDigest {
         parts.merge(part(collectionId, columnId), change, ContentDigest::plus);
     }
 
-    ContentDigest get(long part) {
+    /** Returns the digest of one {@link #part}. */
+    public ContentDigest get(long part) {
         return parts.getOrDefault(part, ContentDigest.EMPTY);
     }
 
     /** Adds the row count of each collection to {@code counts}. */
-    void countRows(Map<Integer, Long> counts) {
+    public void countRows(Map<Integer, Long> counts) {
         parts.forEach((part, digest) -> counts.merge((int) (part >> Integer.SIZE), digest.rows(), Long::sum));
     }
 
-    void encode(ByteCursor out) {
+    /** Serializes the digest deterministically. */
+    public void encode(ByteCursor out) {
         out.putInt(parts.size());
         parts.forEach((part, digest) -> digest.encode(out.putLong(part)));
     }
 
-    void decode(ByteCursor in) {
+    /** Reads the output of {@link #encode} into an empty digest. */
+    public void decode(ByteCursor in) {
         for (int remaining = in.getCount(Long.BYTES); remaining > 0; remaining--) {
             parts.put(in.getLong(), ContentDigest.decode(in));
         }

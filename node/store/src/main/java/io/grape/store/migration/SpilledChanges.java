@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>If the ids of two collections collide, a change is missed and the digests differ, which aborts the migration.
  * Not thread-safe, but the apply thread may append meanwhile.
  */
-final class SpilledChanges implements AutoCloseable {
+public final class SpilledChanges implements AutoCloseable {
     private static final int NOT_STARTED = -1;
 
     private final StoreView view;
@@ -38,7 +38,7 @@ final class SpilledChanges implements AutoCloseable {
     }
 
     /** Appends and publishes changes, which must be in log order. Apply thread only. */
-    static void append(CollectionStore store, List<Change> changes) {
+    public static void append(CollectionStore store, List<Change> changes) {
         Row row = new Row();
         UnsafeBuffer payload = new UnsafeBuffer(new byte[Integer.BYTES]);
         for (Change change : changes) {

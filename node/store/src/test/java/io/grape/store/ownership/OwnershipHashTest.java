@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.group.GroupShards;
-import io.grape.store.migration.ShardRows;
-import io.grape.store.migration.StagedShards;
+import io.grape.store.migration.staged.ShardRows;
+import io.grape.store.migration.staged.StagedShards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

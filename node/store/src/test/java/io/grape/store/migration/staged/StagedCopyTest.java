@@ -1,8 +1,10 @@
-package io.grape.store.migration;
+package io.grape.store.migration.staged;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.migration.ByteCursor;
+import io.grape.store.migration.ChunkRows;
+import io.grape.store.migration.ShardDigest;
 import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;

@@ -1,4 +1,4 @@
-package io.grape.store.migration;
+package io.grape.store.migration.staged;
 
 import io.grape.platform.HotPath;
 import io.grape.shards.migration.ByteCursor;
@@ -6,6 +6,10 @@ import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.group.ShardChanges;
 import io.grape.shards.migration.group.StagingArea;
 import io.grape.store.catalog.Collection;
+import io.grape.store.migration.GroupRows;
+import io.grape.store.migration.SealedState;
+import io.grape.store.migration.ShardDigest;
+import io.grape.store.migration.SpilledChanges;
 import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;

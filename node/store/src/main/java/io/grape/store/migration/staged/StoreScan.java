@@ -1,4 +1,4 @@
-package io.grape.store.migration;
+package io.grape.store.migration.staged;
 
 import io.grape.store.state.EntryTask;
 import io.grape.vectors.PointReader;

@@ -1,4 +1,4 @@
-package io.grape.store.migration;
+package io.grape.store.migration.staged;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +13,7 @@ import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
 import io.grape.store.digest.ShardRowCounter;
+import io.grape.store.migration.ShardDigest;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
 import io.grape.store.state.EntryTask;

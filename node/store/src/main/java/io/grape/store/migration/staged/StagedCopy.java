@@ -1,7 +1,10 @@
-package io.grape.store.migration;
+package io.grape.store.migration.staged;
 
 import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
+import io.grape.store.migration.ChunkRows;
+import io.grape.store.migration.SealedState;
+import io.grape.store.migration.ShardDigest;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.model.Reason;

@@ -1,8 +1,9 @@
-package io.grape.store.migration;
+package io.grape.store.migration.staged;
 
 import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
+import io.grape.store.migration.ShardDigest;
 import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.PointReader;
@@ -67,11 +68,6 @@ public final class ShardRows {
     private static PointReader rewind(PointReader reader, BitSet shards) {
         reader.rewindTo(shards);
         return reader;
-    }
-
-    /** Returns a filter that accepts a collection's points in the given shard. */
-    IdFilter filter(int shard, int collectionId) {
-        return (idHigh, idLow) -> shardOf(collectionId, idHigh, idLow) == shard;
     }
 
     private IdFilter filter(BitSet shards, int collectionId) {
