@@ -52,15 +52,16 @@
             <validValue name="FINISH" description="Both groups have completed their steps">4</validValue>
         </enum>
         <enum name="GroupMigrationAction" encodingType="uint8" description="Migration step applied by the source or destination group">
-            <validValue name="IMPORT_BEGIN" description="Destination: create a staging copy, invisible to reads">0</validValue>
+            <validValue name="IMPORT_BEGIN" description="Destination: start a copy that is invisible to reads">0</validValue>
             <validValue name="EXPORT_BEGIN" description="Source: start tracking changes to the shard">1</validValue>
             <validValue name="SEAL" description="Source: stop accepting writes to the shard">2</validValue>
             <validValue name="VERIFY" description="Destination: compare the copy with the digest of the sealed shard">3</validValue>
             <validValue name="OWN" description="Destination, after COMMIT: take ownership and serve reads, but not yet writes">4</validValue>
             <validValue name="DROP" description="Source, after COMMIT: release ownership">5</validValue>
-            <validValue name="PURGE" description="Source: delete the shard's rows">6</validValue>
+            <validValue name="PURGE" description="Either group: forget a shard whose rows have been deleted">6</validValue>
             <validValue name="CLEAN" description="Either group, after ABORT: discard the migration state">7</validValue>
             <validValue name="OPEN" description="Destination, after DROP: start accepting writes">8</validValue>
+            <validValue name="EXPORT_IN_PLACE" sinceVersion="5" description="Source: EXPORT_BEGIN for a destination that imports the rows in place">9</validValue>
         </enum>
         <enum name="PlacementAction" encodingType="uint8" description="Placement change recorded by the metadata group">
             <validValue name="ASSIGN" description="Set the nodes that should host the group">0</validValue>
@@ -775,8 +776,8 @@
         <field name="migrationId" id="3" type="int64" description="Migration number assigned by the metadata group"/>
         <field name="otherGroup" id="4" type="int32" description="The other group in the migration"/>
         <field name="shardEpoch" id="5" type="int64" description="OWN and DROP: shard epoch after the commit"/>
-        <field name="sealedIndex" id="6" type="int64" description="VERIFY: source log index at which the shard was sealed"/>
-        <field name="rows" id="7" type="int64" description="VERIFY: row count at sealedIndex"/>
+        <field name="sealedIndex" id="6" type="int64" description="VERIFY: source log index at which the shard was sealed; SEAL in place: index up to which it has been copied"/>
+        <field name="rows" id="7" type="int64" description="VERIFY: row count at sealedIndex; SEAL in place: maximum number of changes after sealedIndex"/>
         <field name="digestHigh" id="8" type="int64" description="VERIFY: upper 64 bits of the order-independent row digest"/>
         <field name="digestLow" id="9" type="int64" description="VERIFY: lower 64 bits of the digest"/>
     </sbe:message>
@@ -791,6 +792,15 @@
         <field name="crc" id="8" type="uint32" description="CRC32C of rowBytes"/>
         <field name="isEnd" id="9" type="BooleanType" description="Whether this chunk ends the round"/>
         <data name="rowBytes" id="10" type="varDataEncoding" description="Rows, deletions and deduplication windows; see docs/design/sharding.md"/>
+    </sbe:message>
+    <sbe:message name="PurgeRows" id="530" sinceVersion="5" description="Data log command: deletes hidden rows that a migration left behind; ignored if stale">
+        <field name="shard" id="1" type="int32" description="Shard that was dropped, or whose import was aborted"/>
+        <field name="migrationId" id="2" type="int64" description="Migration number assigned by the metadata group"/>
+        <field name="collectionId" id="3" type="int32" description="Collection of the rows"/>
+        <group name="rows" id="4" dimensionType="groupSizeEncoding" description="Rows to delete">
+            <field name="idHigh" id="5" type="int64" description="Upper 64 bits of the stored id"/>
+            <field name="idLow" id="6" type="int64" description="Lower 64 bits of the stored id"/>
+        </group>
     </sbe:message>
     <sbe:message name="MigrationReport" id="200" sinceVersion="3" description="Peer message: reports a group's migration state to a node that does not host the group">
         <field name="sourceNodeId" id="1" type="int32" description="Group's leader"/>

@@ -47,7 +47,8 @@ class MigrationGuardsScenario {
             Defect unguardedDefect, Defect baselineDefect, Violation.Invariant invariant) {
         Violation violation = null;
         long seed = 0;
-        while (violation == null && seed < SEEDS) {
+        // Depending on the schedule, a defect may break another invariant first.
+        while ((violation == null || violation.invariant() != invariant) && seed < SEEDS) {
             seed++;
             violation = run(unguardedDefect, seed).violation();
         }

@@ -128,8 +128,14 @@ public final class PointReader implements AutoCloseable {
      */
     public void rewindToSnapshot() {
         rewind();
+        holdSnapshot();
+    }
+
+    /** Restricts the iteration that was just started to the latest snapshot, and returns its sequence number. */
+    public long holdSnapshot() {
         snapshotSequence = view.begin().sequence();
         view.end();
+        return snapshotSequence;
     }
 
     /**

@@ -7,9 +7,15 @@ package io.grape.shards.migration;
  * @param rounds completed copy rounds, except those with less than three quarters of the previous round's rows
  * @param lastRoundRows rows and deletions in the last completed round
  * @param verification result of comparing the copy with the sealed source
+ * @param inPlace state of the rows that are imported in place
  */
 public record DestinationView(
-        ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
+        ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification, InPlaceProgress inPlace) {
+    /** Creates the view of a destination that has no rows in place. */
+    public DestinationView(ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
+        this(ownership, rounds, lastRoundRows, verification, InPlaceProgress.NONE);
+    }
+
     /** Result of comparing the staged copy with the sealed source. */
     public enum Verification {
         /** The copy has not been verified yet. */

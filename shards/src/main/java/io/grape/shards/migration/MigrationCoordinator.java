@@ -80,7 +80,9 @@ public final class MigrationCoordinator {
         if (destination.rounds() < limits.maxRounds()) {
             return MigrationStep.COPY;
         }
-        return destination.lastRoundRows() <= limits.maxSealRows() ? MigrationStep.SEAL : MigrationStep.ABORT;
+        // The source of a copy in place slows its writers, and rejects the seal until the remainder is small.
+        boolean maySeal = destination.inPlace().isImporting() || destination.lastRoundRows() <= limits.maxSealRows();
+        return maySeal ? MigrationStep.SEAL : MigrationStep.ABORT;
     }
 
     private static MigrationStep nextCutoverStep(long id, SourceView source, DestinationView destination) {
@@ -107,6 +109,9 @@ public final class MigrationCoordinator {
         if (source.ownership().closedThrough() < id) {
             return MigrationStep.CLEAN_SOURCE;
         }
-        return destination.ownership().closedThrough() < id ? MigrationStep.CLEAN_DESTINATION : MigrationStep.FINISH;
+        if (destination.ownership().closedThrough() < id) {
+            return MigrationStep.CLEAN_DESTINATION;
+        }
+        return destination.inPlace().isPurgePending() ? MigrationStep.PURGE_DESTINATION : MigrationStep.FINISH;
     }
 }

@@ -1,11 +1,11 @@
 package io.grape.shards.migration;
 
 /**
- * Thresholds at which the coordinator seals a shard or aborts its migration.
+ * Thresholds at which the coordinator seals a shard.
  *
  * @param sealBelowRows the shard is sealed after a copy round of at most this many rows
- * @param maxRounds maximum number of {@linkplain DestinationView#rounds rounds that do not converge} before sealing or aborting
- * @param maxSealRows the migration is aborted if the last allowed round exceeds this many rows
+ * @param maxRounds maximum number of {@linkplain DestinationView#rounds rounds that do not converge} before sealing
+ * @param maxSealRows maximum number of rows in the final round; a staged migration that cannot meet it is aborted
  * @param chunkBytes size in bytes at which a chunk is sent
  * @param maxHeapChanges changed points that an export keeps on the heap; must be equal on all replicas
  */
@@ -15,6 +15,7 @@ public record MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRow
 
     private static final int DEFAULT_CHUNK_BYTES = 32 * 1024;
     private static final int DEFAULT_HEAP_CHANGES = 4096;
+    private static final int MIN_ROW_COST = 512;
 
     /** Creates limits with 32 KiB chunks and up to 4,096 changes on the heap. */
     public MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRows) {
@@ -27,5 +28,18 @@ public record MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRow
                     + " maxRounds=" + maxRounds + " maxSealRows=" + maxSealRows + " chunkBytes=" + chunkBytes
                     + "; a shard could never be sealed");
         }
+    }
+
+    /** Returns the cost of copying a row or a deletion: its size in bytes, with a minimum for the work per row. */
+    public static long cost(int rowBytes) {
+        return Math.max(MIN_ROW_COST, rowBytes);
+    }
+
+    /**
+     * Returns the maximum {@link #cost} of the uncopied changes at which a seal is proposed, 1 MiB by default. It leaves
+     * half of {@link #maxSealRows} for the writes in flight.
+     */
+    public long maxSealCost() {
+        return maxSealRows / 2 * MIN_ROW_COST;
     }
 }

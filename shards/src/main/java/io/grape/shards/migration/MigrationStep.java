@@ -33,6 +33,8 @@ public enum MigrationStep {
     CLEAN_SOURCE,
     /** The source deletes the shard's rows once no reader needs them. */
     PURGE,
+    /** After an abort, the destination deletes the rows that it imported in place. */
+    PURGE_DESTINATION,
     /** The metadata group records that both groups have completed their steps. */
     FINISH,
     /** The destination's rows differ from the copy it verified. An operator must investigate; no data is deleted. */

@@ -8,6 +8,7 @@ import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.MigrationRecord;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.ShardOwnershipState;
+import io.grape.shards.migration.group.ShardViews;
 import io.grape.simulation.move.LoggedMigrationCommand;
 import io.grape.simulation.move.MigrationStage;
 import io.grape.store.apply.DataStateMachine;
@@ -33,6 +34,7 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>At most one group accepts writes for a shard, and no other group serves reads of it meanwhile.
  *   <li>The new owner has exactly the rows that the source sealed.
+ *   <li>A group has rows only of the shards that it owns or hides, and none of a shard whose import begins.
  *   <li>A committed migration is never aborted, or vice versa.
  *   <li>At the end of a run, each shard is served by the group in the shard table and has no state elsewhere.
  * </ul>
@@ -155,6 +157,7 @@ final class MigrationChecker {
                 && (ownership.owner() || !droppedAfterSeal.contains(key))) {
             throw violation(command, "has a copy that was reported complete but differs from the sealed source");
         }
+        checkHiddenRows(command, shards, state);
         if (epochs[groupId][shard] != shards.shardEpoch(shard)) {
             epochs[groupId] = epochs[groupId].clone();
             epochs[groupId][shard] = shards.shardEpoch(shard);
@@ -179,6 +182,19 @@ final class MigrationChecker {
                 throw violation(command, "sealed " + source + ", but the new owner has " + destinationContent);
             }
             periods.put(index, new OwnershipPeriod(epoch, source.position()));
+        }
+    }
+
+    private void checkHiddenRows(LoggedMigrationCommand command, OwnedShards shards, StateMachine state) {
+        int shard = command.shard();
+        boolean isHidden = shards.readableShards().hidden().get(shard);
+        if (isHidden && shards.owns(shard)) {
+            throw violation(command, "is hidden by its owner");
+        }
+        ShardViews views = shards.views(shard);
+        boolean awaitsFirstChunk = views.destination().ownership().staging() != 0 && views.cursor().attempt() == 0;
+        if (!shards.owns(shard) && (!isHidden || awaitsFirstChunk) && content(shard, state).rows() > 0) {
+            throw violation(command, "has rows left in a group that does not own it");
         }
     }
 
@@ -294,7 +310,8 @@ final class MigrationChecker {
             boolean isSettled = ownership.exporting() == 0
                     && ownership.sealedFor() == 0
                     && shards.views(shard).destination().ownership().staging() == 0
-                    && !shards.views(shard).source().isPurgePending();
+                    && !shards.views(shard).source().isPurgePending()
+                    && !shards.readableShards().hidden().get(shard);
             if (ownership.acceptsWrites() != isOwner || !isSettled) {
                 throw new Violation(
                         Violation.Invariant.MIGRATION_SAFETY,

@@ -11,7 +11,7 @@ import java.util.List;
 public enum MigrationStage {
     /** The metadata group starts the migration. */
     START(0),
-    /** The destination creates a staging area that is invisible to reads. */
+    /** The destination starts a copy that is invisible to reads. */
     IMPORT_BEGIN(1),
     /** The source starts tracking changes to the shard. */
     EXPORT_BEGIN(2),

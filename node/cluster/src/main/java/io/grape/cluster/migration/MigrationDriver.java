@@ -21,12 +21,15 @@ import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.migration.ExportDigest;
+import io.grape.store.migration.InPlaceImport;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.storage.CollectionStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2LongHashMap;
@@ -68,6 +71,7 @@ public final class MigrationDriver implements PeriodicTask {
     private final CutoverBatcher cutoverBatcher = new CutoverBatcher(ProposedSteps.RETRY_INTERVAL_NS);
     private final Map<Integer, PendingMigrationRequest> pendingRequests = new HashMap<>();
     private final ProposedSteps proposedSteps = new ProposedSteps();
+    private final Map<Integer, InPlaceWork> inPlaceWork = new HashMap<>();
     /** The unfinished migrations as of the last poll. */
     private List<MigrationTable.Entry> activeMigrations = List.of();
 
@@ -196,6 +200,7 @@ public final class MigrationDriver implements PeriodicTask {
             if (!activeShards.contains(entry.shard())) {
                 copies.stop(entry.shard());
                 proposedSteps.remove(entry.shard());
+                CloseHelper.close(inPlaceWork.remove(entry.shard()));
                 sealedShards.remove(entry.shard());
                 abortRequests.remove(entry.shard());
 
@@ -235,9 +240,21 @@ public final class MigrationDriver implements PeriodicTask {
         return null;
     }
 
+    private InPlaceWork workOf(MigrationTable.Entry entry) {
+        InPlaceWork work = inPlaceWork.get(entry.shard());
+        if (work == null || work.migrationId() != entry.migration().migrationId()) {
+            CloseHelper.close(work);
+            work = new InPlaceWork(entry, limits);
+            inPlaceWork.put(entry.shard(), work);
+        }
+        return work;
+    }
+
     private int advance(MigrationTable.Entry entry, long nowNs) {
+        InPlaceWork work = workOf(entry);
         ShardObservation source = peers.observe(entry, entry.migration().source());
-        ShardObservation destination = peers.observe(entry, entry.migration().destination());
+        ShardObservation destination = work.withIndexing(peers.observe(entry, entry.migration().destination()), nowNs);
+        work.pollExport(source, destination, nowNs);
         if (source != null) {
             peers.sendReport(entry, entry.migration().source(), source, nowNs);
         }
@@ -261,22 +278,53 @@ public final class MigrationDriver implements PeriodicTask {
         if (step == MigrationStep.COPY && isSourceUnchanged(source, destinationViews)) {
             step = MigrationStep.SEAL;
         }
-        if (step == MigrationStep.COPY && isOutOfCapacity(destination)) {
-            // Rejects the copy now, before it fills the disk.
-            step = MigrationStep.VERIFY;
-        }
         if (blocksWrites && step != MigrationStep.ALARM) {
             cutoverBatcher.onSealed(entry.migration().source());
             sealedShards.add(entry.shard());
         } else {
             sealedShards.remove(entry.shard());
         }
-        if (step != MigrationStep.COPY) {
-            copies.stop(entry.shard());
-            return propose(step, entry, source, destination, nowNs);
+        if (step == MigrationStep.COPY) {
+            return copy(entry, source, destination, nowNs);
         }
-        if (destination.isLocalLeader() && source.localGroup() != null) {
-            int work = copies.send(entry, source.localGroup(), destinationViews, groups.nodeId(), nowNs);
+        if (step == MigrationStep.SEAL && destinationViews.destination().inPlace().isImporting()) {
+            return sealInPlace(entry, source, destination, nowNs);
+        }
+        copies.stop(entry.shard());
+        boolean isReady = switch (step) {
+            case PURGE -> workOf(entry).purge(source, proposer, nowNs);
+            case PURGE_DESTINATION -> workOf(entry).purge(destination, proposer, nowNs);
+            default -> true;
+        };
+        return isReady ? propose(step, entry, source, destination, nowNs) : 0;
+    }
+
+    /** Proposes the seal once the cutover would be short, and keeps copying until it has been applied. */
+    private int sealInPlace(MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, long nowNs) {
+        ShardExport export = workOf(entry).export();
+        if (export == null) {
+            // This node sends nothing, but may have to reject the copy for lack of capacity.
+            return copy(entry, source, destination, nowNs);
+        }
+        boolean isReady = export.isReadyToSeal() && !destination.views().destination().inPlace().isIndexing();
+        int work = isReady ? propose(MigrationStep.SEAL, entry, source, destination, nowNs) : 0;
+        if (export.needsRound(nowNs) && !isSourceUnchanged(source, destination.views())) {
+            return work + copy(entry, source, destination, nowNs);
+        }
+        copies.stop(entry.shard());
+        return work;
+    }
+
+    private int copy(MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, long nowNs) {
+        if (isOutOfCapacity(destination)) {
+            // Rejects the copy now, because a committed chunk must be stored.
+            copies.stop(entry.shard());
+            return propose(MigrationStep.VERIFY, entry, source, destination, nowNs);
+        }
+        ShardExport export = workOf(entry).export();
+        ExportDigest digest = export == null ? null : export.digest();
+        if (isReadyLeader(destination.localGroup()) && source.localGroup() != null) {
+            int work = copies.send(entry, source.localGroup(), digest, destination, groups.nodeId(), nowNs);
             // VERIFY follows the last chunk in the same log, so there is no need to wait for the chunk to be applied.
             return copies.isFinalChunkProposed(entry.shard())
                     ? work + propose(MigrationStep.VERIFY, entry, source, destination, nowNs)
@@ -289,7 +337,7 @@ public final class MigrationDriver implements PeriodicTask {
                 && to >= 0
                 && !peers.hostsReplica(to, entry.migration().source());
         if (isSender && source.localGroup() != null) {
-            return copies.send(entry, source.localGroup(), destinationViews, to, nowNs);
+            return copies.send(entry, source.localGroup(), digest, destination, to, nowNs);
         }
         copies.stop(entry.shard());
         return 0;
@@ -320,13 +368,12 @@ public final class MigrationDriver implements PeriodicTask {
         long epoch = groups.router().table().shardEpoch(entry.shard());
         boolean offered = switch (step) {
             case IMPORT_BEGIN ->
-                isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.IMPORT_BEGIN, entry, epoch);
-            case EXPORT_BEGIN ->
-                isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.EXPORT_BEGIN, entry, epoch);
+                isLeaderOf(to) && hasCurrentFeatures(to) && proposer.proposeToGroup(to, GroupMigrationAction.IMPORT_BEGIN, entry, epoch);
+            case EXPORT_BEGIN -> isLeaderOf(from) && proposeExport(entry, destination, epoch);
             case SEAL ->
                 isLeaderOf(from)
                         && cutoverBatcher.tryAdd(from)
-                        && proposer.proposeToGroup(from, GroupMigrationAction.SEAL, entry, epoch);
+                        && proposer.proposeSeal(entry, destination.views().cursor().stagedIndex(), limits.maxSealRows());
             case VERIFY ->
                 isLeaderOf(to)
                         && isCatalogUpToDate(source, destination)
@@ -345,6 +392,8 @@ public final class MigrationDriver implements PeriodicTask {
             case DROP -> isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.DROP, entry, epoch);
             case OPEN -> isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.OPEN, entry, epoch);
             case PURGE -> isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.PURGE, entry, epoch);
+            case PURGE_DESTINATION ->
+                isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.PURGE, entry, epoch);
             case CLEAN_SOURCE ->
                 isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.CLEAN, entry, epoch);
             case CLEAN_DESTINATION ->
@@ -356,6 +405,14 @@ public final class MigrationDriver implements PeriodicTask {
             proposedSteps.onProposed(entry, step, nowNs);
         }
         return offered ? 1 : 0;
+    }
+
+    /** An import in place proves that the cluster has activated feature version 3, so every replica knows the action. */
+    private boolean proposeExport(MigrationTable.Entry entry, ShardObservation destination, long epoch) {
+        GroupMigrationAction action = destination.views().destination().inPlace().isImporting()
+                ? GroupMigrationAction.EXPORT_IN_PLACE
+                : GroupMigrationAction.EXPORT_BEGIN;
+        return proposer.proposeToGroup(entry.migration().source(), action, entry, epoch);
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
@@ -390,8 +447,9 @@ public final class MigrationDriver implements PeriodicTask {
             MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, boolean isRetry) {
         SourceView view = source.views().source();
         HostedGroup destinationGroup = destination.localGroup();
-        if (destinationGroup == null
-                || hasCapacity(destinationGroup.data(), view.sealedDigest().rows())) {
+        // In place, the chunks in flight have a reservation.
+        long unreservedRows = destination.views().destination().inPlace().isImporting() ? 0 : view.sealedDigest().rows();
+        if (destinationGroup == null || hasCapacity(destinationGroup.data(), unreservedRows)) {
             return view;
         }
         if (!isRetry) {
@@ -411,23 +469,38 @@ public final class MigrationDriver implements PeriodicTask {
     }
 
     /**
-     * Returns whether every collection can hold its staged rows.
+     * Returns whether every collection can hold its incoming rows, besides the writes in flight.
      *
      * @param shardRows row count of the sealed shard, whose last chunks may not have been applied yet
      */
     private static boolean hasCapacity(DataStateMachine destination, long shardRows) {
         OwnedShards shards = destination.shards();
         for (Collection collection : destination.catalog().all()) {
-            long points = shards.incomingRows(collection.id()) + Math.min(shardRows, MAX_UNAPPLIED_ROWS);
+            long points = shards.incomingRows(collection) + Math.min(shardRows, MAX_UNAPPLIED_ROWS);
             CollectionStore store = collection.store();
-            long bytes = shards.incomingBytes();
+            long pendingBytes = destination.pendingWrites().bytes();
+            long bytes = shards.incomingBytes() + pendingBytes;
+            long allPoints = points + pendingBytes / InPlaceImport.minRowBytes(collection);
             if (points > 0
-                    && (store.checkCapacity(points, bytes) != ErrorCode.OK
-                            || !store.disk().fits(store.growthBytes(points, bytes)))) {
+                    && (store.checkCapacity(allPoints, bytes) != ErrorCode.OK
+                            || !store.disk().fits(store.growthBytes(allPoints, bytes)))) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** A new leader knows its free capacity only after it has applied the chunks of earlier terms. */
+    private static boolean isReadyLeader(@Nullable HostedGroup group) {
+        return group != null
+                && group.status().isLeader()
+                && group.appliedIndex().getAsLong() >= group.status().readyIndex();
+    }
+
+    /** A new group starts at the first feature version, at which it would stage the shard. */
+    private boolean hasCurrentFeatures(int groupId) {
+        HostedGroup group = groups.get(groupId);
+        return group != null && group.state().featureVersion() >= groups.metadata().state().featureVersion();
     }
 
     private boolean isLeaderOf(int groupId) {
@@ -446,8 +519,13 @@ public final class MigrationDriver implements PeriodicTask {
             return true;
         }
         int groupId = peers.destinationOf(message, offset);
-        return groupId < 0
-                || (meter.throttle().tryAcquireInbound(length, nowNs)
-                        && proposer.forward(groupId, message, offset, length));
+        HostedGroup group = groupId < 0 ? null : groups.get(groupId);
+        if (group == null || !isReadyLeader(group) || !hasCapacity(group.data(), 0)) {
+            // The sender restarts the round, unless the next poll rejects the copy.
+            return true;
+        }
+        boolean isSealed = sealedShards.contains(peers.shardOf(message, offset));
+        return (meter.throttle().tryAcquireInbound(length, nowNs) || isSealed)
+                && proposer.forward(groupId, message, offset, length);
     }
 }

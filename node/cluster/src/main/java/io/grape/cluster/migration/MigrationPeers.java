@@ -240,6 +240,11 @@ final class MigrationPeers {
         return -1;
     }
 
+    /** Returns the shard of a received chunk. */
+    int shardOf(DirectBuffer message, int offset) {
+        return chunk.wrapAndApplyHeader(message, offset, header).shard();
+    }
+
     /** Discards the reports of a finished migration. */
     void remove(MigrationTable.Entry entry) {
         if (!receivedReports.isEmpty() || !sentReports.isEmpty()) {

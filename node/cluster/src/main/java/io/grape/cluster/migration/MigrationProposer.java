@@ -13,6 +13,7 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.SourceView;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.migration.PurgeScan;
 import io.grape.store.ownership.OwnedShards;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Encodes and proposes migration commands. Commands with the same group and action are batched into one log entry
- * until {@link #flush}, so that they share one fsync and one scan of the rows. Chunks are proposed immediately and
+ * until {@link #flush}, so that they share one fsync. Chunks are proposed immediately and
  * therefore precede any batched commands.
  *
  * <p>Confined to the inbound agent's thread.
@@ -119,6 +120,17 @@ final class MigrationProposer {
     boolean proposeToGroup(int groupId, GroupMigrationAction action, MigrationTable.Entry entry, long shardEpoch) {
         encode(groupId, action, entry).shardEpoch(shardEpoch);
         return addGroupCommand(groupId, action);
+    }
+
+    /** In place, the seal is ignored if more than {@code maxChanges} changes follow {@code copiedIndex}. */
+    boolean proposeSeal(MigrationTable.Entry entry, long copiedIndex, long maxChanges) {
+        int groupId = entry.migration().source();
+        encode(groupId, GroupMigrationAction.SEAL, entry).sealedIndex(copiedIndex).rows(maxChanges);
+        return addGroupCommand(groupId, GroupMigrationAction.SEAL);
+    }
+
+    boolean proposePurgeRows(int groupId, long migrationId, PurgeScan scan) {
+        return proposer.offer(groupId, buffer, scan.encodeBatch(migrationId, buffer));
     }
 
     boolean proposeVerify(int groupId, MigrationTable.Entry entry, SourceView source) {

@@ -1,17 +1,21 @@
 package io.grape.cluster.migration;
 
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.migration.CopyRoundSender;
+import io.grape.store.migration.ExportDigest;
 import io.grape.store.migration.ShardScope;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.DamagedPoints;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.VectorsException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +35,11 @@ final class ShardCopier {
 
     private static final long MAX_STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(16);
 
+    /** A restart repeats the whole round, so it also waits for the round's duration divided by this. */
+    private static final int STALL_DURATION_DIVISOR = 4;
+
+    private static final long NOT_OFFERED = -1;
+
     private final int nodeId;
     private final MigrationProposer proposer;
     private final MigrationMeter meter;
@@ -43,11 +52,18 @@ final class ShardCopier {
         private final CopyRoundSender sender;
         private final int toNode;
         private final long stallTimeoutNs;
+        private final @Nullable ExportDigest digest;
+        private final long startNs;
+        /** The source's catalog revision after the next chunk was read. */
+        private long chunkRevision = NOT_OFFERED;
+
         private int lastChunkNumber;
         private long lastProgressNs;
         private boolean isBlockedByDamage;
 
-        Round(CopyRoundSender sender, int toNode, long stallTimeoutNs, long nowNs) {
+        Round(CopyRoundSender sender, @Nullable ExportDigest digest, int toNode, long stallTimeoutNs, long nowNs) {
+            this.digest = digest;
+            this.startNs = nowNs;
             this.sender = sender;
             this.stallTimeoutNs = stallTimeoutNs;
             this.toNode = toNode;
@@ -73,37 +89,46 @@ final class ShardCopier {
     /**
      * Sends at most one chunk of the round that the destination expects.
      *
-     * @param destination the shard's state in the destination group
+     * @param digest the source's digest if the destination imports in place, or null
+     * @param observed the shard's state in the destination group
      * @param toNode the destination's leader
      * @return the amount of work done
      */
-    int send(MigrationTable.Entry entry, HostedGroup source, ShardViews destination, int toNode, long nowNs) {
+    int send(MigrationTable.Entry entry, HostedGroup source, @Nullable ExportDigest digest, ShardObservation observed, int toNode, long nowNs) {
+        ShardViews destination = observed.views();
         Round round = rounds.get(entry.shard());
-        if (round == null || round.toNode != toNode || isObsolete(round, destination)) {
-            round = startRound(entry, source, destination, toNode, STALL_TIMEOUT_NS, nowNs);
+        if (round == null || round.toNode != toNode || !Objects.equals(round.digest, digest) || isObsolete(round, destination)) {
+            round = startRound(entry, source, digest, destination, toNode, STALL_TIMEOUT_NS, nowNs);
         } else if (isStalled(round, destination, nowNs)) {
             round = startRound(
-                    entry,
-                    source,
-                    destination,
+                    entry, source, digest, destination,
                     toNode,
                     Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS),
                     nowNs);
         }
-        if (round.isBlockedByDamage) {
+        // While a snapshot is being loaded, the rows and their digest may be older than the seal that the round ends at.
+        if (round.isBlockedByDamage || OwnedShards.isChanging(source.data().shards().ownershipVersion())) {
             return 0;
         }
         try {
             Round currentRound = round;
             return round.sender.step(destination.cursor(), (header, rows, length) -> {
-                if (!tryAcquireBandwidth(toNode, length, nowNs)) {
+                if (!hasCatalogFor(currentRound, source, observed)) {
+                    return false;
+                }
+                // Writers wait for the final round, so the rate limit does not delay it.
+                boolean isSealed = source.data().shards().checkShard(entry.shard()) == ErrorCode.MIGRATING;
+                if (!tryAcquireBandwidth(toNode, length, nowNs) && !isSealed) {
                     currentRound.lastProgressNs = nowNs;
                     return false;
                 }
                 boolean accepted = toNode == nodeId
                         ? proposer.proposeChunk(entry.migration().destination(), header, rows, length)
                         : proposer.sendChunk(toNode, header, rows, length);
-                meter.sentBytes().add(accepted ? length : 0);
+                if (accepted) {
+                    meter.sentBytes().add(length);
+                    currentRound.chunkRevision = NOT_OFFERED;
+                }
                 return accepted;
             });
         } catch (DamagedPointException damage) {
@@ -125,6 +150,14 @@ final class ShardCopier {
             stop(entry.shard());
             return 1;
         }
+    }
+
+    /** In place, the destination must know the collections and columns of a chunk before it applies the chunk. */
+    private static boolean hasCatalogFor(Round round, HostedGroup source, ShardObservation destination) {
+        if (round.chunkRevision == NOT_OFFERED) {
+            round.chunkRevision = source.state().catalogRevision();
+        }
+        return round.digest == null || destination.catalogRevision() >= round.chunkRevision;
     }
 
     /** Returns whether this node has proposed the last chunk of the round that ends at the seal. */
@@ -153,13 +186,16 @@ final class ShardCopier {
             round.lastChunkNumber = destination.cursor().nextSequence();
             round.lastProgressNs = nowNs;
         }
-        return nowNs - round.lastProgressNs >= round.stallTimeoutNs;
+        if (!round.isBlockedByDamage && !round.sender.isAwaiting(destination.cursor())) {
+            round.lastProgressNs = nowNs;
+        }
+        long durationShareNs = (round.lastProgressNs - round.startNs) / STALL_DURATION_DIVISOR;
+        return nowNs - round.lastProgressNs >= Math.clamp(durationShareNs, round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS);
     }
 
     private Round startRound(
             MigrationTable.Entry entry,
-            HostedGroup source,
-            ShardViews destination,
+            HostedGroup source, @Nullable ExportDigest digest, ShardViews destination,
             int toNode,
             long stallTimeoutNs,
             long nowNs) {
@@ -183,7 +219,7 @@ final class ShardCopier {
                 nextAttempt(lastAttempt, toNode == nodeId),
                 sealed);
         Round round = new Round(
-                new CopyRoundSender(new GroupSource(source, sourceShards), new ShardScope(entry.shard(), shardCount), plan, chunkBytes),
+                new CopyRoundSender(new GroupSource(source, sourceShards), new ShardScope(entry.shard(), shardCount), plan, digest, chunkBytes), digest,
                 toNode,
                 stallTimeoutNs,
                 nowNs);

@@ -31,6 +31,7 @@ final class GroupLoads {
     /** The shards that have a {@link ShardWork} entry. The set is sparse when there are many groups. */
     private final BitSet trackedShards = new BitSet();
 
+    private BitSet hiddenShards = new BitSet();
     private long searches;
     private long total = -1;
     private ShardContents lastContents = ShardContents.NONE;
@@ -69,6 +70,11 @@ final class GroupLoads {
         this.liveBytes = liveBytes;
         this.tracker = new ShardLoadTracker(shardCount, nowNs);
         this.shards = new ShardWork[shardCount];
+    }
+
+    /** Sets the shards whose rows are not reported, because another group serves them. */
+    void hide(BitSet hidden) {
+        hiddenShards = hidden;
     }
 
     /** Collects the counter increments since the previous call. */
@@ -165,7 +171,7 @@ final class GroupLoads {
         RowCounts rowCounts = rows.get();
         for (int shard = trackedShards.nextSetBit(0); shard >= 0; shard = trackedShards.nextSetBit(shard + 1)) {
             ShardLoad load = load(shard, shardContents, rowCounts);
-            if (!load.isEmpty()) {
+            if (!load.isEmpty() && !hiddenShards.get(shard)) {
                 totals[shard] = totals[shard].isEmpty() ? load : load.plus(totals[shard]);
             }
         }

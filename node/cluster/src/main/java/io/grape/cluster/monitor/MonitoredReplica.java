@@ -26,6 +26,7 @@ record MonitoredReplica(HostedGroup group, ShardRowCounter rows, GroupLoads load
 
     /** Counts and digests up to {@code maxRows} more rows. Returns whether any remain. */
     boolean scan(int maxRows, long nowNs) {
+        loads.hide(group.data().shards().readableShards().hidden());
         boolean isCounting = rows.doWork(maxRows, nowNs);
         try {
             return group.digests().doWork(maxRows) > 0 || isCounting;

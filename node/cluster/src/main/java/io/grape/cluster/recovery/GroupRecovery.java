@@ -263,7 +263,9 @@ final class GroupRecovery implements AutoCloseable {
     private static long lastWriteIndex(int id, StoreImage image, OwnedShards owned) {
         try (var salvage = new StoreSalvage(image.directory(), image.manifest())) {
             return salvage.maxOverWrites(row -> {
-                long base = owned.versionBase(owned.shardOf(id, row.idHigh(), row.idLow()));
+                int shard = owned.shardOf(id, row.idHigh(), row.idLow());
+                // The versions of hidden rows may refer to the log of another group.
+                long base = owned.owns(shard) ? owned.versionBase(shard) : Long.MAX_VALUE;
                 return row.version() < base ? 0 : OwnedShards.indexOf(row.version());
             });
         }
@@ -286,7 +288,9 @@ final class GroupRecovery implements AutoCloseable {
         for (Collection collection : machine().catalog().all()) {
             RecoveredStore store = store(collection.id());
             store.forEachId(id -> {
-                if (table.groupOf(table.shardOf(collection.id(), id.high(), id.low())) != groupId()) {
+                int shard = table.shardOf(collection.id(), id.high(), id.low());
+                // Hidden rows are an incomplete or outdated copy, even if no other group has the shard.
+                if (table.groupOf(shard) != groupId() || !shards.owns(shard)) {
                     if (!isExact) {
                         report.uncertain(collection.name(), store.nameOf(id));
                     }

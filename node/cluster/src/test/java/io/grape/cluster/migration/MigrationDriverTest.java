@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
+import io.grape.codecs.FeatureVersion;
+import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupMigrationAction;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.VectorSpec;
@@ -37,14 +40,13 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -55,38 +57,65 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. */
-class MigrationDriverTest {
-    private static final int COMMITS = 1_000;
+/**
+ * Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. Those in
+ * this class hold for both staged migrations and migrations in place.
+ */
+abstract class MigrationDriverTest {
+    static final int COMMITS = 1_000;
     /** Initially owned by group 1. */
-    private static final int SHARD = 2;
+    static final int SHARD = 2;
 
-    private static final int DIMENSION = 64;
+    static final int DIMENSION = 64;
 
-    private record Proposal(int groupId, UnsafeBuffer command) {}
+    record Proposal(int groupId, UnsafeBuffer command) {}
 
-    private final ShardRouter router = new ShardRouter(InitialShardTable.of(16, 2, List.of(0)));
-    private final ClusterState cluster = new ClusterState(router);
+    final ShardRouter router = new ShardRouter(InitialShardTable.of(16, 2, List.of(0)));
+    final ClusterState cluster = new ClusterState(router);
     private final List<GroupStatus> statuses = List.of(new GroupStatus(), new GroupStatus(), new GroupStatus());
-    private final List<StateMachine> machines = List.of(machine(0), machine(1), machine(2));
-    private final long[] appliedIndexes = new long[3];
-    private final List<Proposal> proposals = new ArrayList<>();
-    private final HostedGroups groups = new HostedGroups(List.of(hosted(0), hosted(1), hosted(2)), router);
-    private final MigrationDriver driver = new MigrationDriver(
-            groups,
-            cluster,
-            this::propose,
-            MigrationLimits.DEFAULT,
-            MigrationMeter.unlimited(),
-            (nodeId, message, offset, length) -> false);
-    private Runnable onAppliedIndexRead = () -> {};
+    final List<StateMachine> machines = List.of(machine(0), machine(1), machine(2));
+    final long[] appliedIndexes = new long[3];
+    final List<Proposal> proposals = new ArrayList<>();
+    final HostedGroups groups = new HostedGroups(List.of(hosted(0), hosted(1), hosted(2)), router);
+    MigrationDriver driver = newDriver();
+    UnaryOperator<CollectionStore> storeDecorator = store -> store;
+    Runnable onAppliedIndexRead = () -> {};
     private IntFunction<StoreFactory> stores = groupId -> (_, _) -> new EmptyStore();
-    private Runnable betweenSlices = () -> {};
+    Runnable betweenSlices = () -> {};
     private long nowNs = 1;
     private int pollsPerCommit = 1;
 
+    MigrationDriver newDriver() {
+        return new MigrationDriver(groups, cluster, this::propose, MigrationLimits.DEFAULT, MigrationMeter.unlimited(), MigrationPeers.NO_PEERS);
+    }
+
+    void activateInPlace(int groupId) {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        var command = new ActivateFeatureVersionEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .featureVersion(FeatureVersion.RELEASE_0_3);
+        propose(groupId, buffer, command.limit());
+        commit();
+    }
+
+    OwnedShards shards(int groupId) {
+        return groups.get(groupId).data().shards();
+    }
+
+    void poll() {
+        driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+    }
+
+    void runUntil(BooleanSupplier condition) {
+        for (int i = 0; !condition.getAsBoolean(); i++) {
+            assertThat(i).as("commits").isLessThan(5 * COMMITS);
+            poll();
+            commit();
+        }
+    }
+
     private StateMachine machine(int groupId) {
-        StoreFactory factory = (id, columns) -> stores.apply(groupId).create(id, columns);
+        StoreFactory factory = (id, columns) -> storeDecorator.apply(stores.apply(groupId).create(id, columns));
         return groupId == 0
                 ? new MetadataStateMachine(cluster, new NoOpReplies(), new StateLimits(10, 10))
                 : new DataStateMachine(
@@ -111,13 +140,13 @@ class MigrationDriverTest {
         return index;
     }
 
-    private boolean propose(int groupId, DirectBuffer command, int length) {
+    boolean propose(int groupId, DirectBuffer command, int length) {
         UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
         copy.putBytes(0, command, 0, length);
         return proposals.add(new Proposal(groupId, copy));
     }
 
-    private void commit() {
+    void commit() {
         List<Proposal> committed = List.copyOf(proposals);
         proposals.clear();
         for (Proposal proposal : committed) {
@@ -136,7 +165,7 @@ class MigrationDriverTest {
     }
 
     /** Polls the driver and commits its proposals for long enough to finish any migration. */
-    private void run() {
+    void run() {
         for (int i = 0; i < COMMITS; i++) {
             for (int poll = 0; poll < pollsPerCommit; poll++) {
                 driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
@@ -145,7 +174,7 @@ class MigrationDriverTest {
         }
     }
 
-    private MigrationTable.Entry migration() {
+    MigrationTable.Entry migration() {
         return Objects.requireNonNull(cluster.migrations().getFirst());
     }
 
@@ -206,28 +235,6 @@ class MigrationDriverTest {
         assertThat(ownerAfterMigration(directory, 5_000, 2L << 20)).isEqualTo(1);
     }
 
-    @Test
-    void stopsCopyingOnceDestinationLacksCapacity(@TempDir Path directory) {
-        long[] maxStagedBytes = new long[1];
-        onAppliedIndexRead = () -> maxStagedBytes[0] =
-                Math.max(maxStagedBytes[0], groups.get(2).data().shards().incomingBytes());
-
-        assertThat(ownerAfterMigration(directory, 15_000, 2L << 20)).isEqualTo(1);
-        assertThat(maxStagedBytes[0]).isBetween(1L, 2L << 20);
-    }
-
-    @Test
-    void cutoverRunsInSlicesThatReadersCannotSee(@TempDir Path directory) {
-        Set<List<Long>> sizes = new LinkedHashSet<>();
-        betweenSlices = () -> {
-            sizes.add(List.of(store(1).size(), store(2).size()));
-            assertThat(OwnedShards.isChanging((groups.get(2).data().shards()).ownershipVersion()))
-                    .isFalse();
-        };
-        assertThat(ownerAfterMigration(directory, 3_000, 64L << 20)).isEqualTo(2);
-        assertThat(sizes).containsExactly(List.of(3_000L, 0L), List.of(3_000L, 3_000L));
-    }
-
     /** The column is dropped either during the copy, or just before the destination stores the rows. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -252,12 +259,12 @@ class MigrationDriverTest {
                 i < COMMITS
                         && (isAfterCommit
                                 ? router.table().groupOf(SHARD) == 1
-                                : groups.get(2).data().shards().incomingBytes() == 0);
+                                : shards(2).stagedBytes(SHARD) == 0);
                 i++) {
             driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
             commit();
         }
-        assertThat(store(2).size()).isZero();
+        assertThat(shards(2).owns(SHARD)).isFalse();
         setSchema(9, schema.withoutVector(""));
         run();
 
@@ -289,7 +296,7 @@ class MigrationDriverTest {
         machines.forEach(StateMachine::close);
     }
 
-    private void awaitCopyRound() {
+    void awaitCopyRound() {
         OwnedShards destination = groups.get(2).data().shards();
         long before = destination.views(SHARD).cursor().stagedIndex();
         for (int i = 0; destination.views(SHARD).cursor().stagedIndex() == before; i++) {
@@ -300,7 +307,7 @@ class MigrationDriverTest {
     }
 
     /** Upserts a random tenth of the shard's first ids in the source, and deletes the others. */
-    private void change(int points) {
+    void change(int points) {
         Random random = new Random(points);
         LongStream.iterate(0, id -> id + 1)
                 .filter(id -> router.table().shardOf(1, 0, id) == SHARD)
@@ -317,7 +324,7 @@ class MigrationDriverTest {
         store(1).publish();
     }
 
-    private void setSchema(long revision, CollectionSchema schema) {
+    void setSchema(long revision, CollectionSchema schema) {
         var definition = new CollectionDefinition(1, "points", List.of(), schema, revision);
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         int length = new CatalogEntry(revision, 2, List.of(definition)).encode(buffer);
@@ -326,7 +333,7 @@ class MigrationDriverTest {
         commit();
     }
 
-    private CollectionStore store(int groupId) {
+    CollectionStore store(int groupId) {
         return machines.get(groupId).stores().collections().byId(1).store();
     }
 
@@ -380,26 +387,8 @@ class MigrationDriverTest {
         proposer.flush();
     }
 
-    @Test
-    void concurrentMigrationsShareStagingStoreAndReleaseIt(@TempDir Path directory) {
-        List<Integer> shards = IntStream.range(0, router.table().shardCount())
-                .filter(shard -> router.table().groupOf(shard) == 1)
-                .limit(4)
-                .boxed()
-                .toList();
-        fill(directory, shards, 4_000, 64L << 20);
-        long hash = store(1).stateHash();
-        shards.forEach(shard -> driver.request(shard, 2, MigrationRequester.Callback.NO_OP));
-        run();
-        assertThat(store(2).stateHash()).isEqualTo(hash);
-        assertThat(store(1).size()).isZero();
-        assertThat(StagingStores.lastId(machines.get(2).save())).isEqualTo(-1);
-        assertThat(machines.get(2).stores().byId()).containsOnlyKeys(1);
-        machines.forEach(StateMachine::close);
-    }
-
     /** Inserts points into the given shards of group 1 and sets the store budget of group 2. */
-    private void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
+    void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
         long[] budgets = {0, 64L << 20, budgetBytes};
         stores = groupId -> (id, columns) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                 directory.resolve(groupId + "-" + id),
@@ -414,19 +403,19 @@ class MigrationDriverTest {
         }
         CollectionStore sourceStore =
                 machines.get(1).stores().collections().all().getFirst().store();
-        UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
-        for (long id = 0; sourceStore.size() < points; id++) {
-            if (shards.contains(router.table().shardOf(1, 0, id))) {
-                ((MappedStore) sourceStore).points().upsert(0, id, 1, vector, 0, vector, 0, 0);
-            }
-        }
+        Column column = sourceStore.writerView().columns().getFirst();
+        LongStream.iterate(0, id -> id + 1)
+                .filter(id -> shards.contains(router.table().shardOf(1, 0, id)))
+                .limit(points)
+                .forEach(id -> sourceStore.put(new Row().reset(0, id, 1).putDense(column, new float[DIMENSION])));
+        sourceStore.publish();
     }
 
     /**
      * Requests the migration of a populated shard to group 2, checks that no point is lost and returns the final
      * owner.
      */
-    private int ownerAfterMigration(Path directory, int points, long budgetBytes) {
+    int ownerAfterMigration(Path directory, int points, long budgetBytes) {
         fill(directory, List.of(SHARD), points, budgetBytes);
         assertThat(driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP)).isEqualTo(ErrorCode.OK);
         run();
@@ -441,6 +430,7 @@ class MigrationDriverTest {
                         .size())
                 .isEqualTo(points);
         assertThat(groups.get(2).data().shards().incomingBytes()).isZero();
+        assertThat(store(3 - owner).size()).isZero();
         machines.forEach(StateMachine::close);
         return owner;
     }

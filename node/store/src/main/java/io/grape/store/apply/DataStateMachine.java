@@ -56,7 +56,7 @@ public final class DataStateMachine extends StateMachine {
         super(new ReplicaStores(factory, shards::tracksChanges), replies, limits);
         this.shards = shards;
         this.versions = new VersionHistory(shards);
-        shards.bind(new GroupRows(stores(), deduplicator()));
+        shards.bind(new GroupRows(stores(), deduplicator(), this::featureVersion));
     }
 
     /** Sets the tracer to which updates report their cost. Call before the apply thread starts. */

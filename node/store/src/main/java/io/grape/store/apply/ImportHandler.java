@@ -44,6 +44,10 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
             return Rejections.invalidBatchSize(
                     request, count, "rows", limits.node().maxBatchPoints());
         }
+        // The rows are not decoded before the log, so they are assumed to reach every shard.
+        if (!state.shards().throttled().isEmpty()) {
+            return ErrorCode.BACK_PRESSURE;
+        }
         // The writes in flight are assumed to have rows of the same size.
         return StorageAdmission.check(request, state, limits, collection, Math.max(1, request.length() / count));
     }

@@ -17,9 +17,23 @@ final class Ownership {
     /** Like {@link #check}, but accepts a retry that must reach the log to learn the outcome of an earlier attempt. */
     @HotPath
     static ErrorCode checkBeforeAppend(RequestView request, OwnedShards group) {
+        if (!group.throttled().isEmpty() && isThrottled(request, group)) {
+            return ErrorCode.BACK_PRESSURE;
+        }
         ErrorCode code = request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
         // As for an Update, the client's next attempt has a new sequence number, so the log must record this outcome.
         return code == ErrorCode.NOT_OWNER && request.has(RequestField.NAME_HASH) ? ErrorCode.OK : code;
+    }
+
+    @HotPath
+    private static boolean isThrottled(RequestView request, OwnedShards group) {
+        int count = request.pointCount();
+        for (int i = 0; i < count; i++) {
+            if (group.throttled().contains(group.shardOf(request.collectionId(), request.idHigh(i), request.idLow(i)))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -47,7 +47,11 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         if (collection.schema().sharding() == Sharding.BY_KEY && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
             return ErrorCode.BACK_PRESSURE;
         }
-        ErrorCode code = Ownership.check(request, readShards(request), state.shards());
+        BitSet shards = readShards(request);
+        if (state.shards().throttled().containsAny(shards)) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        ErrorCode code = Ownership.check(request, shards, state.shards());
         // After NOT_OWNER the client sends the operations with a new sequence number. That outcome must therefore be
         // recorded through the log, or another attempt that is still in transit could be applied as well.
         if (code != ErrorCode.OK && code != ErrorCode.NOT_OWNER) {

@@ -93,9 +93,13 @@ final class ShardDigestScan implements AutoCloseable {
         PointReader row = cursor.reader();
         long hash = ShardHash.hash(cursor.collection().id(), row.idHigh(), row.idLow());
         int shard = ShardHash.shardOf(hash, shardBits);
+        RowDigest digest = digests.get(shard);
+        if (digest == null) {
+            // The row is hidden, and would be reported as a second copy of its shard.
+            return;
+        }
         rowDigest.putLong(0, row.row().digest(), ByteOrder.LITTLE_ENDIAN);
-        digests.computeIfAbsent(shard, key -> new RowDigest())
-                .beginRow(cursor.collection().id(), row.idHigh(), row.idLow(), row.version())
+        digest.beginRow(cursor.collection().id(), row.idHigh(), row.idLow(), row.version())
                 .update(rowDigest, 0, Long.BYTES)
                 .add();
         bytes.merge(shard, (long) row.row().valueBytes(), Long::sum);

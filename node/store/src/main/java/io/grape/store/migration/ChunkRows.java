@@ -1,5 +1,6 @@
 package io.grape.store.migration;
 
+import io.grape.shards.migration.ByteCursor;
 import io.grape.vectors.model.Row;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
@@ -15,9 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Entry v2, little-endian
  * offset  size  field         meaning
  *      0     4  length        size of the body
- *      4     4  kind          0 row, 1 deleted point, 2 sealed state
- *      8     4  collectionId  0 for the sealed state
- *     12     *  body          an encoded Row, without values for a deleted point; or a SealedState
+ *      4     4  kind          0 row, 1 deleted point, 2 sealed state, 3 digest (only in place)
+ *      8     4  collectionId  0 for the sealed state and the digest
+ *     12     *  body          an encoded Row, without values for a deleted point; a SealedState; or a ShardDigest
  * </pre>
  *
  * <p>Not thread-safe.
@@ -29,6 +30,8 @@ public final class ChunkRows {
     public static final int DELETED = 1;
     /** Kind of an entry that holds a {@link SealedState}. */
     public static final int SEALED_STATE = 2;
+    /** Kind of an entry that holds the source's {@link ShardDigest}. */
+    static final int DIGEST = 3;
     /** Size of a {@link Header}. */
     public static final int HEADER_BYTES = 12;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -68,16 +71,34 @@ public final class ChunkRows {
     /** Appends an encoded {@link SealedState}. */
     public void putSealedState(byte[] state) {
         putHeader(state.length, SEALED_STATE, 0);
-        buffer.putBytes(end, state);
-        end += state.length;
+        append(new UnsafeBuffer(state), 0, state.length);
     }
 
-    private void putHeader(int length, int kind, int collectionId) {
+    void putDigest(ShardDigest digest) {
+        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer());
+        digest.encode(out);
+        byte[] bytes = out.toArray();
+        putHeader(bytes.length, DIGEST, 0);
+        append(new UnsafeBuffer(bytes), 0, bytes.length);
+    }
+
+    /** Appends part of a stream. */
+    void append(DirectBuffer bytes, int offset, int length) {
+        reclaimConsumed();
+        buffer.putBytes(end, bytes, offset, length);
+        end += length;
+    }
+
+    private void reclaimConsumed() {
         if (start > 0) {
             System.arraycopy(buffer.byteArray(), start, buffer.byteArray(), 0, length());
             end -= start;
             start = 0;
         }
+    }
+
+    private void putHeader(int length, int kind, int collectionId) {
+        reclaimConsumed();
         buffer.putInt(end, length, ORDER);
         buffer.putInt(end + 4, kind, ORDER);
         buffer.putInt(end + 8, collectionId, ORDER);

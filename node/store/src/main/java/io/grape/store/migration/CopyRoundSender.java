@@ -25,9 +25,15 @@ import org.jspecify.annotations.Nullable;
  * changed after the round's start index. The round that ends at the seal also sends the {@link SealedState}. The
  * last chunk carries an end flag.
  *
+ * <p>In place, a round ends only when the {@link ExportDigest} has caught up, so that the final round, which sends it, does
+ * not have to wait for its scan.
+ *
  * <p>Confined to the proposing thread. Each step visits a bounded number of rows.
  */
 public final class CopyRoundSender implements AutoCloseable {
+    /** Maximum number of chunks that an attempt has sent and the destination has not applied. */
+    public static final int MAX_CHUNKS_IN_FLIGHT = 4;
+
     private static final int ROWS_PER_STEP = 8192;
     /** Rows scanned for a match before the step's budget is checked again. */
     private static final int ROWS_PER_POLL = 256;
@@ -35,11 +41,10 @@ public final class CopyRoundSender implements AutoCloseable {
     /** Cost of reading a row, relative to checking only its id. */
     private static final int READ_COST = 32;
 
-    private static final int MAX_CHUNKS_IN_FLIGHT = 4;
-
     private final ShardSource source;
     private final ShardScope scope;
     private final Plan plan;
+    private final @Nullable ExportDigest digest;
     private final int chunkBytes;
     private final ChunkRows chunk = new ChunkRows();
     private final Map<Integer, PointReader> readers = new HashMap<>();
@@ -51,6 +56,8 @@ public final class CopyRoundSender implements AutoCloseable {
     private boolean exhausted;
     private boolean finished;
     private int chunkNumber;
+    /** The least space that the unsent rows will take in the destination. */
+    private long storedBytes;
 
     /**
      * Describes a copy round.
@@ -68,9 +75,11 @@ public final class CopyRoundSender implements AutoCloseable {
      * @param source replica to read from
      * @param scope selects the shard's rows
      * @param plan round to send
+     * @param digest digest of the shard if the destination imports in place, or null
      * @param chunkBytes size at which a chunk is sent
      */
-    public CopyRoundSender(ShardSource source, ShardScope scope, Plan plan, int chunkBytes) {
+    public CopyRoundSender(ShardSource source, ShardScope scope, Plan plan, @Nullable ExportDigest digest, int chunkBytes) {
+        this.digest = digest;
         this.chunkBytes = chunkBytes;
         this.source = source;
         this.scope = scope;
@@ -90,6 +99,19 @@ public final class CopyRoundSender implements AutoCloseable {
         return finished;
     }
 
+    /** Returns whether the destination has yet to apply a chunk that was sent. */
+    public boolean isAwaiting(ChunkCursor cursor) {
+        return finished || chunksInFlight(cursor) > 0;
+    }
+
+    private int chunksInFlight(ChunkCursor cursor) {
+        return chunkNumber - (cursor.attempt() == plan.attempt() ? cursor.nextSequence() : 0);
+    }
+
+    private boolean isChunkFull() {
+        return Math.max(chunk.length(), storedBytes) >= chunkBytes;
+    }
+
     /**
      * Sends at most one chunk.
      *
@@ -99,15 +121,13 @@ public final class CopyRoundSender implements AutoCloseable {
      *     round
      */
     public int step(ChunkCursor cursor, ChunkTarget target) {
-        boolean sameAttempt = cursor.attempt() == plan.attempt();
-        int acknowledged = sameAttempt ? cursor.nextSequence() : 0;
-        if (finished || chunkNumber - acknowledged >= MAX_CHUNKS_IN_FLIGHT) {
+        if (finished || chunksInFlight(cursor) >= MAX_CHUNKS_IN_FLIGHT) {
             return 0;
         }
         if (!exhausted) {
             fill();
         }
-        if (!exhausted && chunk.length() < chunkBytes) {
+        if (!exhausted && !isChunkFull()) {
             return 1;
         }
         int length = Math.min(chunk.length(), 2 * chunkBytes);
@@ -126,12 +146,13 @@ public final class CopyRoundSender implements AutoCloseable {
             chunkNumber++;
             finished = isLast;
             chunk.consume(length);
+            storedBytes = 0;
         }
         return 1;
     }
 
     private void fill() {
-        for (int budget = ROWS_PER_STEP; budget > 0 && chunk.length() < chunkBytes; ) {
+        for (int budget = ROWS_PER_STEP; budget > 0 && !isChunkFull(); ) {
             Collection collection = pendingCollections.peek();
             if (collection != null) {
                 budget -= visit(collection);
@@ -147,14 +168,24 @@ public final class CopyRoundSender implements AutoCloseable {
                 spilled.poll(ROWS_PER_POLL, changedPoints::add);
                 budget -= ROWS_PER_POLL;
             } else {
-                byte[] sealedState = plan.isSealed() ? source.sealedState(plan.shard()) : null;
-                if (sealedState != null) {
-                    chunk.putSealedState(sealedState);
-                }
-                exhausted = true;
+                exhausted = tryEndRound();
                 return;
             }
         }
+    }
+
+    private boolean tryEndRound() {
+        if (digest != null && !digest.advance()) {
+            return false;
+        }
+        byte[] sealedState = plan.isSealed() ? source.sealedState(plan.shard()) : null;
+        if (sealedState != null) {
+            if (digest != null) {
+                chunk.putDigest(digest.result());
+            }
+            chunk.putSealedState(sealedState);
+        }
+        return true;
     }
 
     private void readChanges() {
@@ -176,12 +207,17 @@ public final class CopyRoundSender implements AutoCloseable {
         switch (reader.next(ROWS_PER_POLL, scope.filter(collection.id()))) {
             case END -> pendingCollections.remove();
             case POINT -> {
-                chunk.put(ChunkRows.ROW, collection.id(), reader.row());
+                putRow(collection, reader.row());
                 return READ_COST;
             }
             case PAUSE -> {}
         }
         return ROWS_PER_POLL;
+    }
+
+    private void putRow(Collection collection, Row row) {
+        chunk.put(ChunkRows.ROW, collection.id(), row);
+        storedBytes += InPlaceImport.minRowBytes(collection);
     }
 
     private void putChanged(Change point) {
@@ -192,7 +228,7 @@ public final class CopyRoundSender implements AutoCloseable {
         PointReader reader = readers.computeIfAbsent(
                 collection.id(), id -> collection.store().newReader());
         if (reader.get(point.idHigh(), point.idLow())) {
-            chunk.put(ChunkRows.ROW, collection.id(), reader.row());
+            putRow(collection, reader.row());
         } else {
             chunk.put(ChunkRows.DELETED, collection.id(), new Row().reset(point.idHigh(), point.idLow(), 0));
         }

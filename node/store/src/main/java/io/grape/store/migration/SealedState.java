@@ -48,6 +48,11 @@ public final class SealedState {
         return new SealedState(ShardDigest.partsOf(rows.catalog()), clients);
     }
 
+    /** Returns the digest of this state alone. The rows of a migration in place are compared separately. */
+    public ContentDigest digest() {
+        return digest(new ShardDigest());
+    }
+
     /** Returns the digest of this state together with a shard's rows. */
     public ContentDigest digest(ShardDigest rows) {
         return digestOfParts(rows::get);

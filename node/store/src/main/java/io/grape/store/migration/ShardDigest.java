@@ -69,6 +69,16 @@ public final class ShardDigest {
         return parts.getOrDefault(part, ContentDigest.EMPTY);
     }
 
+    /** Takes over one part of another digest, even if it is empty. */
+    void copyPart(ShardDigest other, long part) {
+        parts.put(part, other.get(part));
+    }
+
+    /** Returns whether each part of this digest that is among {@code compared} is the same in another. */
+    boolean isMatchedBy(ShardDigest other, Set<Long> compared) {
+        return parts.keySet().stream().filter(compared::contains).allMatch(part -> get(part).equals(other.get(part)));
+    }
+
     /** Adds the row count of each collection to {@code counts}. */
     public void countRows(Map<Integer, Long> counts) {
         parts.forEach((part, digest) -> counts.merge((int) (part >> Integer.SIZE), digest.rows(), Long::sum));

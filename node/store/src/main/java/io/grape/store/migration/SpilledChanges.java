@@ -7,6 +7,7 @@ import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.Consumer;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -24,6 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SpilledChanges implements AutoCloseable {
     private static final int NOT_STARTED = -1;
+    private static final int ROWS_PER_COUNT = 256;
 
     private final StoreView view;
     private final long afterIndex;
@@ -47,6 +49,17 @@ public final class SpilledChanges implements AutoCloseable {
             store.put(row.putPayload(payload, 0, Integer.BYTES));
         }
         store.publish();
+    }
+
+    /** Counts the changes after a log index. Stops soon after {@code limit} is exceeded. */
+    public static long count(CollectionStore store, long afterIndex, long limit) {
+        MutableLong count = new MutableLong();
+        try (SpilledChanges changes = new SpilledChanges(store, afterIndex)) {
+            while (!changes.isFinished() && count.get() <= limit) {
+                changes.poll(ROWS_PER_COUNT, _ -> count.increment());
+            }
+        }
+        return count.get();
     }
 
     private static long hash(int collectionId) {

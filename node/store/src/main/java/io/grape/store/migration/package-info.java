@@ -1,10 +1,9 @@
 /**
- * Data transfer for shard migration. Rows are read from the source's stores, packed into chunks, staged, and
- * published to the destination's stores.
+ * Data transfer for shard migration. The protocol is in {@code io.grape.shards.migration}.
  *
- * <p>{@link io.grape.store.migration.staged.ShardRows} and {@link io.grape.store.migration.staged.StagedShards} run on the apply
- * thread, and {@link io.grape.store.migration.CopyRoundSender} on the proposing thread. The migration protocol is in
- * {@code io.grape.shards.migration}.
+ * <p>On the proposing thread, {@link CopyRoundSender} packs the source's rows into chunks, {@link ExportDigest} digests
+ * them, and {@link PurgeScan} finds those to delete afterwards. On the apply thread, {@link InPlaceImport} writes the chunks
+ * to the destination's collections.
  */
 @NullMarked
 package io.grape.store.migration;

@@ -8,24 +8,26 @@ import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.PurgeRowsDecoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardCounters;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
+import io.grape.shards.migration.SourceView;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.shards.migration.group.GroupShards;
 import io.grape.shards.migration.group.ShardAccess;
 import io.grape.shards.migration.group.ShardChanges;
 import io.grape.shards.migration.group.ShardViews;
+import io.grape.store.catalog.Collection;
 import io.grape.store.digest.ConsistencyCheckListener;
 import io.grape.store.events.StoreEvents;
 import io.grape.store.migration.GroupRows;
 import io.grape.store.migration.SealedState;
 import io.grape.store.migration.ShardDigest;
-import io.grape.store.migration.staged.ShardRows;
-import io.grape.store.migration.staged.StagedShards;
+import io.grape.store.migration.SpilledChanges;
 import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
 import java.util.Arrays;
@@ -35,6 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.agrona.DirectBuffer;
@@ -60,8 +63,7 @@ public final class OwnedShards {
     private static final int INDEX_BITS = 44;
 
     private final int shardBits;
-    private final ShardRows shardRows;
-    private final StagedShards staged;
+    private final MigrationStorage storage;
     private final GroupShards shards;
     private final AtomicReferenceArray<ShardViews> views;
     private final Map<Integer, byte[]> sealedStates = new ConcurrentHashMap<>();
@@ -70,14 +72,15 @@ public final class OwnedShards {
     private final UnsafeBuffer chunkRows = new UnsafeBuffer(new byte[0]);
     private final AtomicLongArray stagedBytes;
     private final ShardCounters counters;
+    private final ThrottledShards throttled = new ThrottledShards();
     private final long[] epochs;
     private final OwnershipHash hash;
     /** Whether any shard has changed owner. Until then, computing a version needs no epoch lookup. */
     private boolean hasMigrated;
 
-    private @Nullable GroupRows rows;
     private volatile ReadableShards readableShards = ReadableShards.NONE;
     private volatile long ownershipVersion;
+    private final AtomicLong firstRoundBytes = new AtomicLong();
     private long chunksHash;
     private Set<Integer> migratedShards = Set.of();
     private ConsistencyCheckListener checkListener = ConsistencyCheckListener.NONE;
@@ -91,9 +94,8 @@ public final class OwnedShards {
     public OwnedShards(int groupId, ShardTable initialTable, MigrationLimits limits, MigrationGuards guards) {
         int shardCount = initialTable.shardCount();
         shardBits = Integer.numberOfTrailingZeros(shardCount);
-        shardRows = new ShardRows(shardBits);
-        staged = new StagedShards(shardRows);
-        shards = new GroupShards(shardCount, limits.maxHeapChanges(), staged, guards);
+        storage = new MigrationStorage(shardCount, limits);
+        shards = new GroupShards(shardCount, limits.maxHeapChanges(), storage, guards);
         views = new AtomicReferenceArray<>(shardCount);
         stagedBytes = new AtomicLongArray(shardCount);
         counters = new ShardCounters(shardCount);
@@ -110,8 +112,7 @@ public final class OwnedShards {
 
     /** Provides access to the group's points and client sessions. Call once, before the first entry. */
     public void bind(GroupRows groupRows) {
-        rows = groupRows;
-        staged.bind(groupRows);
+        storage.bind(groupRows);
     }
 
     /** Returns the number of shards in the cluster. */
@@ -229,6 +230,12 @@ public final class OwnedShards {
         counters.recordWrite(shardOf(collectionId, idHigh, idLow), bytes);
     }
 
+    /** Returns the shards whose writers must wait for a copy, which are not replicated. */
+    @HotPath
+    public ThrottledShards throttled() {
+        return throttled;
+    }
+
     /** Returns the per-shard load counters. */
     @HotPath
     public ShardCounters counters() {
@@ -251,6 +258,10 @@ public final class OwnedShards {
             hash.subtract(Set.of(chunk.shard()));
             onChunk();
             publish(Set.of(chunk.shard()));
+            return EntryTask.DONE;
+        }
+        if (templateId == PurgeRowsDecoder.TEMPLATE_ID) {
+            purgeRows(new PurgeRowsDecoder().wrapAndApplyHeader(payload, offset, header));
             return EntryTask.DONE;
         }
         if (templateId == DigestMarkDecoder.TEMPLATE_ID) {
@@ -290,42 +301,91 @@ public final class OwnedShards {
     private void applyCommand(GroupMigrationAction action, int shard, ShardMigrationCommand command, long index) {
         long id = command.migrationId();
         switch (action) {
-            case IMPORT_BEGIN -> {
-                shards.beginImport(shard, id);
-                stagedBytes.set(shard, 0);
-            }
+            case IMPORT_BEGIN -> beginImport(shard, id);
             case EXPORT_BEGIN -> shards.beginExport(shard, id);
+            case EXPORT_IN_PLACE -> {
+                if (shards.beginExport(shard, id)) {
+                    storage.setInPlace(shard, true);
+                }
+            }
             case VERIFY -> shards.verify(shard, id, command.sealedIndex(), command.sealedDigest());
             // OPEN is proposed only after the source has released the shard.
             case OPEN -> shards.open(shard, id, true);
-            case PURGE -> shards.purge(shard, id);
-            case CLEAN -> {
-                if (shards.abort(shard, id)) {
-                    sealedStates.remove(shard);
+            case PURGE -> {
+                if (shards.purge(shard, id)) {
+                    storage.setInPlace(shard, false);
                 }
             }
+            case CLEAN -> abort(shard, id);
             default ->
                 throw new IllegalStateException("entry " + index + " has an unknown migration action: " + action);
         }
     }
 
     private GroupRows rows() {
-        return Objects.requireNonNull(rows, "bind() has not been called");
+        return storage.rows();
+    }
+
+    private void beginImport(int shard, long migrationId) {
+        if (shards.beginImport(shard, migrationId)) {
+            stagedBytes.set(shard, 0);
+            // A read that began before the shard was hidden could otherwise return its first rows.
+            beginChange();
+            endChange();
+        }
+    }
+
+    private void abort(int shard, long migrationId) {
+        if (!shards.abort(shard, migrationId)) {
+            return;
+        }
+        sealedStates.remove(shard);
+        if (owns(shard)) {
+            storage.setInPlace(shard, false);
+        } else if (storage.isInPlace(shard)) {
+            shards.requirePurge(shard);
+        }
+    }
+
+    /** A delayed command has no effect, because the shard may have returned since. */
+    private void purgeRows(PurgeRowsDecoder command) {
+        SourceView state = shards.source(command.shard());
+        Collection collection = rows().catalog().byId(command.collectionId());
+        if (collection != null && state.isPurgePending() && state.ownership().closedThrough() == command.migrationId()) {
+            command.rows().forEach(row -> collection.store().delete(row.idHigh(), row.idLow()));
+            collection.store().publish();
+        }
+    }
+
+    /** Entries that preceded the seal in the log may have changed many more rows than its proposer saw. */
+    private boolean isFinalRoundSmall(int shard, ShardMigrationCommand seal) {
+        ShardChanges changes = shards.changesAfter(shard, seal.sealedIndex());
+        long allowed = seal.sealedDigest().rows() - changes.recent().size();
+        long spilled = changes.spillId() == ShardChanges.NO_SPILL
+                ? 0
+                : SpilledChanges.count(rows().staging().get(changes.spillId()), seal.sealedIndex(), allowed);
+        return spilled <= allowed;
     }
 
     private EntryTask seal(Map<Integer, ShardMigrationCommand> commands, long index) {
         Map<Integer, ShardDigest> digests = new TreeMap<>();
-        // Excludes sealed shards, so that a duplicate command scans no rows.
-        commands.keySet().stream()
-                .filter(shard -> shards.access(shard) == ShardAccess.OWNED)
-                .forEach(shard -> digests.put(shard, new ShardDigest()));
+        commands.forEach((shard, command) -> {
+            // Excludes sealed shards, so that a duplicate command scans no rows.
+            boolean isWritable = shards.access(shard) == ShardAccess.OWNED;
+            boolean isExporting = shards.source(shard).ownership().exporting() == command.migrationId();
+            if (isWritable && isExporting && (!storage.isInPlace(shard) || isFinalRoundSmall(shard, command))) {
+                digests.put(shard, new ShardDigest());
+            }
+        });
         if (digests.isEmpty()) {
             return EntryTask.DONE;
         }
         SealedState state = SealedState.of(rows());
         byte[] encoded = state.encode();
-        return shardRows
-                .digest(rows().catalog(), digests)
+        // In place, the digest of the rows stays empty here and travels with the final round instead.
+        Map<Integer, ShardDigest> scanned = new TreeMap<>(digests);
+        scanned.keySet().removeIf(storage::isInPlace);
+        return storage.stagedRows().digest(rows().catalog(), scanned)
                 .thenRun(() -> digests.forEach((shard, digest) -> {
                     long migrationId =
                             Objects.requireNonNull(commands.get(shard)).migrationId();
@@ -340,7 +400,7 @@ public final class OwnedShards {
         Map<Integer, Long> migrationIds = new TreeMap<>();
         commands.forEach((shard, command) -> migrationIds.put(shard, command.migrationId()));
         migrationIds.entrySet().removeIf(entry -> !shards.mayOwn(entry.getKey(), entry.getValue(), true));
-        return staged.install(migrationIds.keySet(), index).thenRun(() -> {
+        return storage.install(migrationIds.keySet(), index).thenRun(() -> {
             beginChange();
             migratedShards = shards.takeOwnership(migrationIds, true);
             migratedShards.forEach(shard -> updateEpoch(shard, commands));
@@ -348,13 +408,13 @@ public final class OwnedShards {
         });
     }
 
-    /** Deletes migrated shards, which the destination has verified twice by now. Reads see them until the last slice. */
+    /** Releases migrated shards. Their rows are hidden until they are purged, unless the migration is staged. */
     private EntryTask drop(Map<Integer, ShardMigrationCommand> commands) {
         Map<Integer, ShardMigrationCommand> dropped = new TreeMap<>(commands);
         dropped.entrySet()
                 .removeIf(entry ->
                         !shards.mayDrop(entry.getKey(), entry.getValue().migrationId()));
-        return shardRows.delete(rows().catalog(), dropped.keySet()).thenRun(() -> {
+        return storage.prepareDrop( dropped.keySet()).thenRun(() -> {
             beginChange();
             dropped.forEach((shard, command) -> {
                 shards.drop(shard, command.migrationId(), command.otherGroup());
@@ -389,15 +449,20 @@ public final class OwnedShards {
         return stagedBytes.get(shard);
     }
 
-    /** Returns the size of the staged points that will soon need space in the stores. */
-    @HotPath
-    public long incomingBytes() {
-        return staged.bytes();
+    /** Returns the size of the chunks that this instance has received in the first rounds of all shards. Thread-safe. */
+    public long firstRoundBytes() {
+        return firstRoundBytes.get();
     }
 
-    /** Returns the number of staged points of a collection. Thread-safe. */
-    public long incomingRows(int collectionId) {
-        return staged.rowCount(collectionId);
+    /** Returns the size of the incoming points that will soon need space in the stores. */
+    @HotPath
+    public long incomingBytes() {
+        return storage.incomingBytes();
+    }
+
+    /** Returns how many of the points of {@link #incomingBytes} may belong to a collection. Thread-safe. */
+    public long incomingRows(Collection collection) {
+        return storage.incomingRows(collection);
     }
 
     private void onChunk() {
@@ -414,11 +479,12 @@ public final class OwnedShards {
         chunk.wrapRowBytes(chunkRows);
         shards.importChunk(chunkHeader, chunkRows, 0, chunkRows.capacity());
         stagedBytes.getAndAdd(chunk.shard(), chunkRows.capacity());
+        firstRoundBytes.getAndAdd(chunkHeader.fromIndex() == 0 ? chunkRows.capacity() : 0);
         chunksHash = chunksHash * 31 + chunkHeader.crc();
     }
 
     private void publish(Set<Integer> changed) {
-        changed.forEach(shard -> views.set(shard, shards.views(shard)));
+        changed.forEach(shard -> views.set(shard, storage.describe(shard, shards.views(shard))));
         publishReadable();
         hash.add(changed, chunksHash);
     }
@@ -429,7 +495,7 @@ public final class OwnedShards {
         ShardViews last = null;
         for (int shard = 0; shard < shardCount(); shard++) {
             if (last == null || !shards.haveSameIdleState(shard - 1, shard)) {
-                last = interned.computeIfAbsent(shards.views(shard), view -> view);
+                last = interned.computeIfAbsent(storage.describe(shard, shards.views(shard)), view -> view);
             }
             views.set(shard, last);
         }
@@ -438,7 +504,7 @@ public final class OwnedShards {
     }
 
     private void publishReadable() {
-        ReadableShards next = ReadableShards.of(shards, shardCount(), ReadableShards.NONE.hidden());
+        ReadableShards next = ReadableShards.of(shards, shardCount(), storage.hidden(this::owns));
         if (!next.equals(readableShards)) {
             readableShards = next;
         }
@@ -447,7 +513,7 @@ public final class OwnedShards {
     /** Serializes the state deterministically. */
     public byte[] save() {
         return OwnedShardsCodec.encode(
-                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), staged.encode(), sealedStates));
+                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), storage.staged().encode(), sealedStates, storage.encodeInPlace()));
     }
 
     /**
@@ -461,7 +527,8 @@ public final class OwnedShards {
         hasMigrated = Arrays.stream(epochs).anyMatch(epoch -> epoch > ShardTable.FIRST_EPOCH);
         chunksHash = saved.chunksHash();
         shards.decode(new UnsafeBuffer(saved.shards()), 0, saved.shards().length);
-        staged.decode(new UnsafeBuffer(saved.staged()), 0, saved.staged().length);
+        storage.decodeInPlace(saved.inPlace());
+        storage.staged().decode(new UnsafeBuffer(saved.staged()), 0, saved.staged().length);
         sealedStates.clear();
         sealedStates.putAll(saved.sealedStates());
         publishAll();

@@ -10,31 +10,34 @@ import org.agrona.ExpandableArrayBuffer;
  * Serializes the state of {@link OwnedShards}.
  *
  * <pre>
- * State v3, little-endian
+ * State v3 and v4, little-endian
  * offset  size  field       meaning
- *      0     4  version     3
+ *      0     4  version     3, or 4 if inPlace follows
  *      4     4  shardCount  S, a power of two
  *      8   8*S  epochs      last recorded epoch of each shard
  *      +     8  chunksHash  running hash of all applied chunks
  *      +   4+n  shards      length-prefixed GroupShards
  *      +   4+n  staged      length-prefixed StagedShards
  *      +     *  sealed      int shardCount, then per shard: int shard, length-prefixed SealedState
+ *      +   4+n  inPlace     length-prefixed; see MigrationStorage
  * </pre>
  */
 final class OwnedShardsCodec {
     private static final int VERSION = 3;
+    private static final int IN_PLACE_VERSION = 4;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private OwnedShardsCodec() {}
 
     /** The fields of the serialized state. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record State(long[] epochs, long chunksHash, byte[] shards, byte[] staged, Map<Integer, byte[]> sealedStates) {}
+    record State(long[] epochs, long chunksHash, byte[] shards, byte[] staged, Map<Integer, byte[]> sealedStates, byte[] inPlace) {}
 
     static byte[] encode(State saved) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(
                 1024 + Long.BYTES * saved.epochs().length + saved.shards().length + saved.staged().length);
-        int position = putInt(out, 0, VERSION);
+        boolean hasInPlace = saved.inPlace().length > 0;
+        int position = putInt(out, 0, hasInPlace ? IN_PLACE_VERSION : VERSION);
         position = putInt(out, position, saved.epochs().length);
         for (long epoch : saved.epochs()) {
             position = putLong(out, position, epoch);
@@ -47,6 +50,9 @@ final class OwnedShardsCodec {
             position = putInt(out, position, shard.getKey());
             position = putBytes(out, position, shard.getValue());
         }
+        if (hasInPlace) {
+            position = putBytes(out, position, saved.inPlace());
+        }
         byte[] bytes = new byte[position];
         out.getBytes(0, bytes);
         return bytes;
@@ -57,9 +63,9 @@ final class OwnedShardsCodec {
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ORDER);
         int version = in.getInt();
         int shardCount = in.getInt();
-        if (version != VERSION || shardCount != expectedShards) {
+        if ((version != VERSION && version != IN_PLACE_VERSION) || shardCount != expectedShards) {
             throw new IllegalArgumentException("cannot load shard ownership state: found version " + version + " with "
-                    + shardCount + " shards, expected version " + VERSION + " with " + expectedShards);
+                    + shardCount + " shards, expected version " + VERSION + " or " + IN_PLACE_VERSION + " with " + expectedShards);
         }
         long[] epochs = new long[shardCount];
         for (int shard = 0; shard < shardCount; shard++) {
@@ -72,7 +78,7 @@ final class OwnedShardsCodec {
         for (int shardsLeft = in.getInt(); shardsLeft > 0; shardsLeft--) {
             sealed.put(in.getInt(), getBytes(in));
         }
-        return new State(epochs, chunksHash, shards, staged, sealed);
+        return new State(epochs, chunksHash, shards, staged, sealed, version == VERSION ? new byte[0] : getBytes(in));
     }
 
     private static byte[] getBytes(ByteBuffer in) {

@@ -15,8 +15,10 @@ import org.agrona.DirectBuffer;
  * @param migrationId id assigned by the metadata group
  * @param otherGroup the source group in the destination's log, and vice versa
  * @param shardEpoch the shard's epoch after the migration commits
- * @param sealedIndex for {@code VERIFY}, the index at which the source sealed the shard
- * @param sealedDigest for {@code VERIFY}, the source's digest at that index
+ * @param sealedIndex for {@code VERIFY}, the index at which the source sealed the shard; for {@code SEAL}, the index
+ *     up to which it has been copied
+ * @param sealedDigest for {@code VERIFY}, the source's digest at that index; for {@code SEAL}, its row count is the
+ *     maximum number of later changes
  */
 record ShardMigrationCommand(
         long migrationId, int otherGroup, long shardEpoch, long sealedIndex, ContentDigest sealedDigest) {

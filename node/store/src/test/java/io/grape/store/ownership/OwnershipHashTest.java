@@ -2,10 +2,12 @@ package io.grape.store.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.FeatureVersion;
 import io.grape.shards.migration.ContentDigest;
+import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.group.GroupShards;
-import io.grape.store.migration.staged.ShardRows;
-import io.grape.store.migration.staged.StagedShards;
+import io.grape.store.migration.GroupRows;
+import io.grape.store.state.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -67,6 +69,8 @@ class OwnershipHashTest {
     }
 
     private static GroupShards empty() {
-        return new GroupShards(SHARDS, 10, new StagedShards(new ShardRows(SHARD_BITS)));
+        var storage = new MigrationStorage(SHARDS, MigrationLimits.DEFAULT);
+        storage.bind(new GroupRows(ReplicaStores.none(), null, () -> FeatureVersion.LATEST));
+        return new GroupShards(SHARDS, 10, storage);
     }
 }

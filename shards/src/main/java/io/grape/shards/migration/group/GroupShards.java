@@ -193,7 +193,12 @@ public final class GroupShards {
         return source != null && !source.ownership().drop(migrationId, guards).equals(source.ownership());
     }
 
-    /** Step 12: the source discards its remaining state for the migration. */
+    /** Treats the rows of an aborted import like those of a dropped shard: no migration starts until {@link #purge}. */
+    public void requirePurge(int shard) {
+        sources.put(shard, SourceShard.awaitingPurge(ownership(shard), maxHeapChanges));
+    }
+
+    /** Step 12: the group, having deleted the shard's rows, discards its remaining state for the migration. */
     public boolean purge(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
         boolean applies =

@@ -54,6 +54,13 @@ final class SourceShard {
         this.maxHeapChanges = maxHeapChanges;
     }
 
+    /** Returns the state of a shard that the group does not own, and whose rows it has yet to delete. */
+    static SourceShard awaitingPurge(ShardOwnershipState ownership, int maxHeapChanges) {
+        SourceShard shard = new SourceShard(ownership, maxHeapChanges);
+        shard.purgePending = true;
+        return shard;
+    }
+
     ShardOwnershipState ownership() {
         return ownership;
     }

@@ -189,6 +189,7 @@ final class MigrationSimulation {
             case DROP -> () -> groups[from].drop(SHARD, id, to);
             case OPEN -> () -> groups[to].open(SHARD, id, true);
             case PURGE -> () -> purge(from, id);
+            case PURGE_DESTINATION -> () -> purge(to, id);
             case CLEAN_SOURCE -> () -> groups[from].abort(SHARD, id);
             case CLEAN_DESTINATION -> () -> groups[to].abort(SHARD, id);
             case FINISH -> () -> migrations.finish(SHARD, id);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.DestinationView.Verification;
+import io.grape.shards.migration.InPlaceProgress;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
+import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,16 @@ class ShardViewsTest {
             UnsafeBuffer buffer = new UnsafeBuffer(bytes);
             assertThat(ShardViews.canDecode(buffer, 0, bytes.length)).isTrue();
             assertThat(ShardViews.decode(buffer, 0, bytes.length)).isEqualTo(views);
+        }
+    }
+
+    @Test
+    void progressInPlaceRoundTrips() {
+        for (var progress : List.of(new InPlaceProgress(true, false, true, 7), new InPlaceProgress(false, true, false, 0))) {
+            ShardViews views = randomViews(new Random(3)).with(progress);
+            UnsafeBuffer buffer = new UnsafeBuffer(views.encode());
+            assertThat(ShardViews.canDecode(buffer, 0, buffer.capacity())).isTrue();
+            assertThat(ShardViews.decode(buffer, 0, buffer.capacity())).isEqualTo(views);
         }
     }
 

@@ -3,13 +3,11 @@ package io.grape.store.migration.staged;
 import io.grape.platform.HotPath;
 import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
-import io.grape.shards.migration.group.ShardChanges;
 import io.grape.shards.migration.group.StagingArea;
 import io.grape.store.catalog.Collection;
 import io.grape.store.migration.GroupRows;
 import io.grape.store.migration.SealedState;
 import io.grape.store.migration.ShardDigest;
-import io.grape.store.migration.SpilledChanges;
 import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Stages incoming shards in files, where reads cannot see them, and installs them in the collections.
  *
  * <p>Concurrent migrations share a staging store, because creating one costs more than copying a small shard. A store
- * is discarded with its last copy. An outgoing shard has a store of its own if it needs {@link SpilledChanges}.
+ * is discarded with its last copy.
  *
  * <pre>
  * Staged shards v2, little-endian
@@ -44,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the apply thread unless noted otherwise.
  */
-public final class StagedShards implements StagingArea {
+public final class StagedShards  {
     /** Size after which new copies get a new store, so that overlapping migrations cannot retain one indefinitely. */
     private static final long MAX_SHARED_BYTES = 32L << 20;
 
@@ -115,26 +113,26 @@ public final class StagedShards implements StagingArea {
         bytes = copies.values().stream().mapToLong(StagedCopy::length).sum();
     }
 
-    @Override
-    public void begin(int shard, long migrationId) {
-        discard(shard, migrationId);
+    /** See {@link StagingArea#begin}. */
+    public void begin(int shard) {
+        discard(shard);
         copies.put(shard, new StagedCopy(++lastNumber, stores));
     }
 
-    @Override
-    public void beginAttempt(int shard, long migrationId) {
+    /** See {@link StagingArea#beginAttempt}. */
+    public void beginAttempt(int shard) {
         copy(shard).skipIncompleteEntry();
     }
 
-    @Override
-    public void applyChunk(int shard, long migrationId, DirectBuffer chunk, int offset, int length) {
+    /** See {@link StagingArea#applyChunk}. */
+    public void applyChunk(int shard, DirectBuffer chunk, int offset, int length) {
         copy(shard).append(chunk, offset, length);
         sharedBytes += length;
         updateTotals();
     }
 
-    @Override
-    public ContentDigest digest(int shard, long migrationId) {
+    /** See {@link StagingArea#digest}. */
+    public ContentDigest digest(int shard) {
         return copy(shard).digest();
     }
 
@@ -170,8 +168,8 @@ public final class StagedShards implements StagingArea {
         }
     }
 
-    @Override
-    public void publish(int shard, long migrationId) {
+    /** See {@link StagingArea#publish}. */
+    public void publish(int shard) {
         ShardDigest stored = Objects.requireNonNull(installed.remove(shard), "the shard has not been installed");
         ShardDigest staged = copy(shard).rowDigest();
         SealedState sealed = copy(shard).sealedState();
@@ -181,18 +179,18 @@ public final class StagedShards implements StagingArea {
                 shard, sealed.digestOfParts(part -> (liveParts.contains(part) ? stored : staged).get(part)));
         sealed.mergeClientsInto(rows(), installIndex);
         rows().catalog().all().forEach(collection -> collection.store().publish());
-        discard(shard, migrationId);
+        discard(shard);
     }
 
-    @Override
+    /** See {@link StagingArea#drainPublishedDigests}. */
     public Map<Integer, ContentDigest> drainPublishedDigests() {
         Map<Integer, ContentDigest> digests = Map.copyOf(publishedDigests);
         publishedDigests.clear();
         return digests;
     }
 
-    @Override
-    public void discard(int shard, long migrationId) {
+    /** See {@link StagingArea#discard}. */
+    public void discard(int shard) {
         StagedCopy removed = copies.remove(shard);
         int storeId = removed == null ? StagedCopy.NO_STORE : removed.storeId();
         if (storeId != StagedCopy.NO_STORE && copies.values().stream().noneMatch(copy -> copy.storeId() == storeId)) {
@@ -200,18 +198,6 @@ public final class StagedShards implements StagingArea {
             sharedStoreId = sharedStoreId == storeId ? StagedCopy.NO_STORE : sharedStoreId;
         }
         updateTotals();
-    }
-
-    @Override
-    public int spill(int spillId, List<ShardChanges.Change> changes) {
-        int storeId = spillId == ShardChanges.NO_SPILL ? rows().staging().create() : spillId;
-        SpilledChanges.append(rows().staging().get(storeId), changes);
-        return storeId;
-    }
-
-    @Override
-    public void discardSpill(int spillId) {
-        rows().staging().discard(spillId);
     }
 
     /** Serializes the state that is not in the staging stores, deterministically. */

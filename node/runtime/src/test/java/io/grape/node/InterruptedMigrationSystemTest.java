@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Interrupts a throttled migration on three nodes with a snapshot installation and a restart of the cluster. */
 @Tag("slow")
-class StagedMigrationSystemTest {
+class InterruptedMigrationSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int POINTS = 72;
     private static final byte[] PAYLOAD =
             ("{\"text\":\"" + "x".repeat(1 << 20) + "\"}").getBytes(StandardCharsets.UTF_8);
 
     @Test
-    void stagedRowsSurviveSnapshotInstallationAndRestart(@TempDir Path directory) {
+    void hiddenRowsSurviveSnapshotInstallationAndRestart(@TempDir Path directory) {
         var throttled = new OperationSettings(
                 HttpSettings.disabled(), SecuritySettings.none(), new BalanceSettings(false, 1, 0));
         try (var nodes = new TestNodes(
@@ -55,7 +55,7 @@ class StagedMigrationSystemTest {
                 client.shards().move(0, destination);
                 for (int nodeId : List.of(1, 2)) {
                     Wait.until(
-                            "staged rows",
+                            "imported rows",
                             () -> client.node(nodeId)
                                             .statusAsync(destination)
                                             .join()
@@ -69,7 +69,8 @@ class StagedMigrationSystemTest {
                 Wait.until(
                         "a snapshot",
                         () -> nodes.node(3).checkpointCounters(destination).installed() > 0);
-                assertThat(stagingStores(nodes, 3, destination)).anyMatch(name -> name.contains("@"));
+                assertThat(stagingStores(nodes, 3, destination)).isEmpty();
+                assertThat(client.on(points).count().points()).isEqualTo(POINTS - 1);
                 Wait.until(
                         "spilled changes",
                         () -> !stagingStores(nodes, 3, table.groupOf(0)).isEmpty());
