@@ -39,6 +39,7 @@ final class GetHandler implements ReadHandler {
     private final ResultReservation reservation;
     private final StoreReaderCache<StoreView> views;
     private final Row row = new Row();
+    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
     private ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
     private ExpandableArrayBuffer vectors = new ExpandableArrayBuffer();
     private ExpandableArrayBuffer payloads = new ExpandableArrayBuffer();
@@ -73,6 +74,8 @@ final class GetHandler implements ReadHandler {
         request.decode(get);
         long sessionId = get.sessionId();
         long correlationId = get.correlationId();
+        // A follower may install a snapshot meanwhile, whose shards say nothing about the store that is looked up here.
+        ownership.begin(group);
         Collection collection = group.data().catalog().byId(get.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);
@@ -105,7 +108,8 @@ final class GetHandler implements ReadHandler {
         if (code == ErrorCode.OK) {
             StoreView view = views.get(group.groupId(), collection).begin();
             try {
-                code = readPoints(request, group, collection, view, entries, meter);
+                code = ownership.end();
+                code = code == ErrorCode.OK ? readPoints(request, group, collection, view, entries, meter) : code;
             } finally {
                 meter.trace().addRowsRead(view.rowsRead());
                 view.end();
