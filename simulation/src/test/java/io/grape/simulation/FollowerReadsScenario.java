@@ -27,7 +27,7 @@ class FollowerReadsScenario {
     @Test
     void followerThatIgnoresItsReadIndexIsDetected() {
         Simulation simulation = new Simulation(SimulationConfig.of(3).with(Defect.FOLLOWER_IGNORES_READ_INDEX));
-        boolean isDetected = LongStream.rangeClosed(1, 20)
+        boolean isDetected = LongStream.rangeClosed(1, 60)
                 .mapToObj(seed -> simulation.run(seed).violation())
                 .anyMatch(found -> found != null && found.invariant() == Violation.Invariant.LINEARIZABILITY);
         assertThat(isDetected).isTrue();

@@ -14,6 +14,7 @@ import io.grape.client.collection.Consistency;
 import io.grape.client.collection.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
@@ -31,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,9 +87,34 @@ class GraphSearchSystemTest {
         }
     }
 
+    @Test
+    void eachOfSeveralGroupsLowersOnlyTheServersDefaultEf() {
+        try (GrapeClient client = start(2)) {
+            CollectionClient points = client.on(client.createCollection("points", DIMENSION, Metric.EUCLIDEAN));
+            points.upsert(IntStream.range(0, POINTS).mapToObj(id -> Point.of(id, vector(id))).toList());
+            QueryRequest compact = QueryRequest.nearest(vector(-1));
+            Wait.until("the graphs", () -> !efs(points, compact).contains(0));
+            assertThat(efs(points, compact)).containsExactly(91, 91);
+            assertThat(efs(points, compact.filter(Filter.all()))).containsExactly(91, 91);
+            assertThat(efs(points, compact.ef(100))).containsExactly(100, 100);
+            points.setDefaultEf(110);
+            assertThat(efs(points, compact)).containsExactly(110, 110);
+        } finally {
+            node.close();
+        }
+    }
+
+    private static List<Integer> efs(CollectionClient points, QueryRequest request) {
+        return points.query(request).plans().stream().map(group -> group.plan().ef()).toList();
+    }
+
     private GrapeClient start() {
+        return start(1);
+    }
+
+    private GrapeClient start(int groups) {
         NodeConfig base = NodeConfig.single(directory, TestPorts.free())
-                .withGroups(GroupSettings.defaults().withInitialGroups(1));
+                .withGroups(GroupSettings.defaults().withInitialGroups(groups));
         node = GrapeNode.launch(
                 base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.BacklogLimits.DEFAULT)));
         return GrapeClient.connect(ClientConfig.of(node.config().endpoint()));

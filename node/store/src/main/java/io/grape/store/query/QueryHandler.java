@@ -97,7 +97,7 @@ final class QueryHandler implements ReadHandler {
         var schema = collection.schema();
         try (PayloadSearcher searcher = collection.store().payloadIndex().searcher(view, schema, ownership.hidden(collection), meter)) {
             StageExecutor executor = new StageExecutor(
-                    new StageContext(view, schema, searcher, meter, ownsAllShards, ownership.share(collection)),
+                    new StageContext(view, schema, searcher, meter, ownsAllShards, ownership.share(schema)),
                     context.limits().maxK(),
                     context.maxReplyLength(),
                     reservation::growTo);

@@ -78,7 +78,7 @@ final class SearchBatchHandler implements ReadHandler {
             if (code != ErrorCode.OK) {
                 return code;
             }
-            options.parameters().share(ownership.share(collection));
+            options.parameters().share(ownership.share(collection.schema()));
             options.parameters().meter(meter).filter(ownership.searchFilter(collection, view, meter));
             hits = search(view, collection, message, vectors, queries, meter.trace());
         } finally {

@@ -71,7 +71,7 @@ final class SearchHandler implements ReadHandler {
             if (code != ErrorCode.OK) {
                 return code;
             }
-            options.parameters().share(ownership.share(collection));
+            options.parameters().share(ownership.share(collection.schema()));
             Hits results = view.search(
                     Objects.requireNonNull(collection.defaultColumn()),
                     message,

@@ -1,6 +1,7 @@
 package io.grape.store.query;
 
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardCoverage;
@@ -83,10 +84,8 @@ final class ShardOwnershipGuard {
 
     /** Returns the group's share of a collection, or 1 if it has shard keys and so may have all results in one group. */
     @HotPath
-    double share(Collection collection) {
-        return collection.schema().sharding() == Sharding.BY_KEY
-                ? 1
-                : (double) coverage().count() / owned().shardCount();
+    double share(CollectionSchema schema) {
+        return schema.sharding() == Sharding.BY_KEY ? 1 : (double) coverage().count() / owned().shardCount();
     }
 
     /** Returns the 2-byte ids of the shards known to have been sealed ever since {@link #begin}. */

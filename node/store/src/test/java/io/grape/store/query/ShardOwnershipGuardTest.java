@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
@@ -62,6 +64,15 @@ class ShardOwnershipGuardTest {
         guard.begin(group);
         assertThat(guard.end()).isEqualTo(ErrorCode.OK);
         assertThat(guard.coverage()).isEqualTo(ShardCoverage.of(TABLE, 2));
+    }
+
+    @Test
+    void onlyCollectionsWithoutShardKeysCountAsSpreadAtRandom() {
+        ShardOwnershipGuard guard = new ShardOwnershipGuard();
+        guard.begin(group);
+        CollectionSchema keyed = CollectionSchema.empty().sharding(Sharding.BY_KEY);
+        assertThat(guard.share(CollectionSchema.empty())).isEqualTo(0.5);
+        assertThat(guard.share(keyed)).isEqualTo(1);
     }
 
     /** Runs a callback when closed. */
