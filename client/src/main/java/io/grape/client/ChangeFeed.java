@@ -29,6 +29,8 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.query.Hit;
 import io.grape.model.update.Selector;
@@ -181,7 +183,7 @@ public final class ChangeFeed {
         return new Hit(id, 0, 1, Payloads.empty(), Map.of(), null);
     }
 
-    private static Change decodeChange(DirectBuffer buffer, int frameOffset, Position position) {
+    private Change decodeChange(DirectBuffer buffer, int frameOffset, Position position) {
         MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, frameOffset);
         return switch (header.templateId()) {
             case UpsertDecoder.TEMPLATE_ID -> decodeUpsert(buffer, frameOffset, header, position);
@@ -241,13 +243,26 @@ public final class ChangeFeed {
         };
     }
 
-    private static Change decodeImport(ImportRowsDecoder request, Position position) {
+    private Change decodeImport(ImportRowsDecoder request, Position position) {
         byte[] rows = new byte[request.rowsLength()];
         request.getRows(rows, 0, rows.length);
-        List<Hit> points = EncodedRow.split(ByteBuffer.wrap(rows)).stream()
-                .map(row -> idOnly(row.id()))
-                .toList();
-        return new Change(position, Change.Kind.RESTORED, request.collectionId(), "", points);
+        List<Hit> points = new ArrayList<>();
+        List<Update> keys = new ArrayList<>();
+        BitSet shards = new BitSet();
+        for (EncodedRow row : EncodedRow.split(ByteBuffer.wrap(rows))) {
+            ShardKey key = row.recordedKey();
+            KeyedId point = row.keyedId();
+            if (key != null) {
+                keys.add(Update.KeyChange.CREATE_IF_ABSENT.shardKey(key));
+                shards.set(router.table().shardOf(request.collectionId(), row.id().high(), 0));
+            } else if (point != null) {
+                points.add(new Hit(point.id(), 0, 1, Payloads.empty(), Map.of(), null, point.key()));
+            } else {
+                points.add(idOnly(row.id()));
+            }
+        }
+        Change.Batch batch = keys.isEmpty() ? null : new Change.Batch(keys, shards);
+        return new Change(position, Change.Kind.RESTORED, request.collectionId(), "", points, null, batch);
     }
 
     private static Change decodeUpdate(UpdateDecoder update, Position position) {

@@ -3,10 +3,13 @@ package io.grape.client.bulk;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One point in the form in which nodes exchange it; see docs/design/backup.md. An immutable view of part of an array.
@@ -15,6 +18,11 @@ public final class EncodedRow {
     private static final int ID_OFFSET = 8;
     private static final int DIGEST_OFFSET = 32;
     private static final int HEADER_BYTES = 40;
+    private static final int VALUE_HEADER_BYTES = 12;
+
+    // The reserved columns of a collection with shard keys.
+    private static final int KEYED_ID_COLUMN = 0x8000;
+    private static final int SHARD_KEY_COLUMN = 0x8001;
 
     private final ByteBuffer source;
     private final int offset;
@@ -57,9 +65,34 @@ public final class EncodedRow {
         return bytes;
     }
 
-    /** Returns the point's id. */
+    /** Returns the point's id, or under custom sharding the row's stored id. */
     public PointId id() {
         return id;
+    }
+
+    /** Returns the key and the application's id of a verified row, or null unless it is a point with a shard key. */
+    public @Nullable KeyedId keyedId() {
+        byte[] value = value(KEYED_ID_COLUMN);
+        return value.length == 0 ? null : KeyedId.fromBytes(value, 0, value.length);
+    }
+
+    /** Returns the shard key whose existence a verified row records, or null if the row is a point. */
+    public @Nullable ShardKey recordedKey() {
+        byte[] value = value(SHARD_KEY_COLUMN);
+        return value.length == 0 ? null : ShardKey.fromBytes(value, 0, value.length);
+    }
+
+    private byte[] value(int columnId) {
+        for (int position = offset + HEADER_BYTES; position < offset + length(); ) {
+            int valueBytes = source.getInt(position + Integer.BYTES);
+            if (source.getInt(position) == columnId) {
+                byte[] value = new byte[valueBytes];
+                source.get(position + VALUE_HEADER_BYTES, value);
+                return value;
+            }
+            position += VALUE_HEADER_BYTES + valueBytes;
+        }
+        return new byte[0];
     }
 
     /** Returns the encoded size in bytes. */

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param points upserted points with their versions and their vectors and payloads as sent, or deleted points with only
  *     their ids; otherwise empty
  * @param move details of a shard migration; otherwise {@code null}
- * @param batch the operations of an {@link Kind#UPDATED} change; otherwise {@code null}
+ * @param batch the operations of an {@link Kind#UPDATED} change, or those that create the shard keys of a
+ *     {@link Kind#RESTORED} one; otherwise {@code null}
  */
 public record Change(
         Position position,
@@ -36,7 +37,7 @@ public record Change(
         DELETED,
         /** A part of a write through the collection API, REST or gRPC changed at least one point; see {@link Batch}. */
         UPDATED,
-        /** A restore wrote points. The change lists only their ids. */
+        /** A restore wrote points. The change lists only their ids and shard keys. */
         RESTORED,
         /** A collection was created. */
         CREATED,

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.bulk.EncodedRow;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.Position;
+import io.grape.client.feed.Change;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.key.StoredIds;
@@ -24,12 +27,16 @@ import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +87,7 @@ class KeyedWritesSystemTest {
             tenants.createShardKey(first);
             assertThat(countWith(first, 2)).isZero();
             assertThat(countWith(second, 1)).isEqualTo(2);
+            assertFeedNamesRestoredRows(client);
         }
     }
 
@@ -98,6 +106,21 @@ class KeyedWritesSystemTest {
                 .hasMessageContaining("Shard key not specified");
         first = keyIn(client, 1);
         second = keyIn(client, 2);
+    }
+
+    private void assertFeedNamesRestoredRows(GrapeClient client) {
+        Position start = tenants.withShardKey(first).delete(99).positions().getFirst();
+        StoredIds stored = new StoredIds(first);
+        ExpandableArrayBuffer rows = new ExpandableArrayBuffer();
+        int length = new Row().reset(stored.keyRecord().high(), 0, 1).putOpaque(Column.SHARD_KEY, first.toBytes()).encode(rows, 0);
+        length += new Row().reset(stored.of(PointId.of(5)).high(), 5, 1)
+                .putPayload(Payloads.toBytes(Payloads.of(Map.of("n", 1))))
+                .putOpaque(Column.KEYED_ID, new KeyedId(first, PointId.of(5)).toBytes()).encode(rows, length);
+        client.bulk().rows(tenants.collection()).write(EncodedRow.split(ByteBuffer.wrap(rows.byteArray(), 0, length)));
+
+        Change restored = client.changes(start).poll(Duration.ofSeconds(10)).getFirst();
+        assertThat(restored.points()).extracting(hit -> new KeyedId(hit.shardKey(), hit.id())).containsExactly(new KeyedId(first, PointId.of(5)));
+        assertThat(restored.batch().operations()).containsExactly(Update.KeyChange.CREATE_IF_ABSENT.shardKey(first));
     }
 
     private ShardKey keyIn(GrapeClient client, int group) {

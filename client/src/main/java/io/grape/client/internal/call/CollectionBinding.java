@@ -2,7 +2,6 @@ package io.grape.client.internal.call;
 
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
-import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.routing.WriteCall;
 import io.grape.codecs.GrapeException;
@@ -148,15 +147,7 @@ public final class CollectionBinding {
     }
 
     private boolean hasShardKey(RequestRouter router, ShardKey key) {
-        try {
-            FutureReply.await(update(router, List.of(Update.upsert().shardKey(key))));
-            return true;
-        } catch (GrapeException failure) {
-            if (failure.code() != ErrorCode.UNKNOWN_SHARD_KEY) {
-                throw failure;
-            }
-            return false;
-        }
+        return read(router, ReadOptions.DEFAULT, call -> call.coordinator().hasShardKey(key));
     }
 
     private boolean mayHaveMoved(GrapeException failure) {
