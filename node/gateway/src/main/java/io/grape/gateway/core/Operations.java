@@ -12,6 +12,7 @@ import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
 import java.time.Duration;
 import java.util.List;
@@ -86,7 +87,9 @@ public final class Operations {
 
     /** Checks a batch and commits it as one update, with the guarantees of {@link CollectionClient#update(List)}. */
     public WriteResult updateBatch(CollectionClient collection, List<Update> operations) {
-        if (operations.size() > 1 && client.shards().table().soleOwner() == ShardTable.MULTIPLE_OWNERS) {
+        // A write under shard keys must not depend on other groups, and is atomic only within a key anyway.
+        boolean hasKeys = operations.stream().anyMatch(operation -> Updates.shardKeys(operation) != null);
+        if (!hasKeys && operations.size() > 1 && client.shards().table().soleOwner() == ShardTable.MULTIPLE_OWNERS) {
             // With an outdated schema, the client could send an operation that one group rejects while others proceed.
             collection.describe();
         }
