@@ -66,7 +66,7 @@ final class TableMapping {
                         options.generateIds(),
                         List.of(),
                         options.payloadColumn(),
-                        options.droppedColumns()),
+                        options.droppedColumns(), options.shardKeyColumn()),
                 List.of());
         List<String> found;
         try {

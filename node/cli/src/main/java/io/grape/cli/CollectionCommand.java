@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             CreateCommand.class,
             AlterCommand.class,
-            AliasCommand.class,
+            AliasCommand.class, ShardKeysCommand.class,
             CompactCommand.class,
             CountCommand.class,
             FacetCommand.class,

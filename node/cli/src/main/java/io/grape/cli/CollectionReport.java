@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.model.schema.Sharding;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
@@ -53,7 +54,8 @@ final class CollectionReport {
         schema.indexes().forEach((path, index) -> lines.add("  index       " + path + "=" + type(index)));
         collection.automaticIndexes().forEach(path -> lines.add("  index       " + path + " (automatic)"));
         collection.aliases().forEach(alias -> lines.add("  alias       " + alias));
-        if (schema.defaultEf() != 0) {
+        if (schema.sharding() == Sharding.BY_KEY) { lines.add("  sharding    custom"); }
+if (schema.defaultEf() != 0) {
             lines.add("  default ef  " + schema.defaultEf());
         }
         if (!schema.metadata().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.Consistency;
@@ -16,7 +17,9 @@ final class ConsistencyOptions {
     private Consistency level = Consistency.LINEARIZABLE;
 
     /** Opens a collection for reading. An alias is resolved once, so that all reads see the same collection. */
-    CollectionClient open(GrapeClient client, String name) {
-        return client.on(client.collection(name)).withConsistency(level);
+    CollectionClient open(GrapeClient client, String name, ShardKeyOptions shardKeys) {
+// Describing a collection needs every group, but a read of some keys needs only theirs.
+CollectionInfo collection = shardKeys.keys().isEmpty() ? client.collection(name) : client.on(name).collection();
+return shardKeys.select(client.on(collection)).withConsistency(level);
     }
 }

@@ -21,6 +21,9 @@ import picocli.CommandLine.Parameters;
         })
 final class CountCommand extends ClientCommand {
     @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
@@ -33,7 +36,7 @@ final class CountCommand extends ClientCommand {
     public Integer call() {
         Filter condition = filter.parse();
         try (GrapeClient client = options.connect()) {
-            CountResult result = consistency.open(client, name).count(condition);
+            CountResult result = consistency.open(client, name, shardKeys).count(condition);
             printer()
                     .print(
                             () -> Trees.object()

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.model.schema.Sharding;
 import io.grape.client.GrapeClient;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.schema.CollectionSchema;
@@ -46,13 +47,20 @@ final class CreateCommand extends ClientCommand {
             description = "Whole schema, like the member 'schema' in the output of 'describe --json'")
     private @Nullable String json;
 
-    @Override
+    @Option(names = "--sharding", paramLabel = "METHOD", description = "auto (default) places points by id, and custom by shard key. Cannot be changed later")
+private ShardingMethod sharding = ShardingMethod.AUTO;
+
+/** The values of {@code sharding_method} in a schema. */
+enum ShardingMethod { AUTO, CUSTOM }
+
+@Override
     public Integer call() {
         OptionRules.of(spec)
-                .excludes("--schema", "--dimension", "--metric")
+                .excludes("--schema", "--dimension", "--metric", "--sharding")
                 .requires("--dimension", "--metric")
                 .requires("--metric", "--dimension");
         CollectionSchema schema = baseSchema();
+if (sharding == ShardingMethod.CUSTOM) { schema = schema.sharding(Sharding.BY_KEY); }
         for (SchemaChange change : additions.changes()) {
             schema = change.applyTo(schema);
         }

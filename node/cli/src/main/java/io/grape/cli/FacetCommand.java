@@ -21,6 +21,9 @@ import picocli.CommandLine.Parameters;
         footer = {"  grape collection facet films genre --where \"year < 2000\""})
 final class FacetCommand extends ClientCommand {
     @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
@@ -46,7 +49,7 @@ final class FacetCommand extends ClientCommand {
                 .where(filter.parse())
                 .limit(limit);
         try (GrapeClient client = options.connect()) {
-            List<FacetCount> counts = consistency.open(client, name).facet(request);
+            List<FacetCount> counts = consistency.open(client, name, shardKeys).facet(request);
             printer()
                     .print(
                             () -> ResultCodec.encodeFacets(counts),

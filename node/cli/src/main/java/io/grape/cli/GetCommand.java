@@ -28,6 +28,9 @@ import tools.jackson.databind.node.ObjectNode;
         })
 final class GetCommand extends PointsCommand {
     @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Mixin
     private final ProjectionOptions projection = new ProjectionOptions();
 
     @Mixin
@@ -46,7 +49,7 @@ final class GetCommand extends PointsCommand {
         RetrieveRequest request = new RetrieveRequest(ids, format.payload(), format.vectors());
         Map<PointId, Hit> found = new HashMap<>();
         try (GrapeClient client = options.connect()) {
-            consistency.open(client, name).retrieve(request).forEach(point -> found.put(point.id(), point));
+            consistency.open(client, name, shardKeys).retrieve(request).forEach(point -> found.put(point.id(), point));
         }
         printer()
                 .print(

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.model.key.ShardKey;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
@@ -138,16 +139,22 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
         @Option(
                 names = "--first-id",
                 description = "First id to assign when the file has no ids. "
-                        + "Default: 0 in a new collection, otherwise rows get UUIDs")
+                        + "Default: 0 in a new collection without shard keys, otherwise rows get UUIDs")
         private @Nullable Long firstId;
 
-        ReadOptions toReadOptions() {
+        @Option(names = "--shard-key", paramLabel = "KEY", converter = ShardKeyConverter.class, description = "Shard key of all rows, which is created if it does not exist")
+private @Nullable ShardKey shardKey;
+
+@Option(names = "--shard-key-column", paramLabel = "NAME", description = "Column that holds the shard key of each row. Missing keys are created")
+private @Nullable String shardKeyColumn;
+
+ReadOptions toReadOptions() {
             return new ReadOptions(
                     format,
-                    new MappingOptions(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns),
+                    new MappingOptions(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, shardKeyColumn),
                     dataset,
                     header,
-                    firstId);
+                    firstId, shardKey);
         }
     }
 
@@ -246,7 +253,7 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
         OptionRules.of(spec)
                 .excludes("--id-column", "--first-id", "--generate-ids")
                 .excludes("--bulk", "--max-search-p99", "--dry-run")
-                .notNegative("--first-id")
+                .excludes("--shard-key", "--shard-key-column").notNegative("--first-id")
                 .positive("--stall-timeout");
         Import prepared = dryRun ? null : prepare();
         try (ImportFiles inputs = ImportFiles.open(files, input.toReadOptions(), System.in)) {

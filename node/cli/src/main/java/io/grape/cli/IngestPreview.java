@@ -1,5 +1,7 @@
 package io.grape.cli;
 
+import tools.jackson.databind.node.ObjectNode;
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.ingest.ImportFiles;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
@@ -37,9 +39,10 @@ final class IngestPreview {
     }
 
     private static JsonNode encode(ImportFiles.SampleRow row) {
-        return row.point() == null
+        ObjectNode json = row.point() == null
                 ? Trees.object().put("rejected", row.rejection())
                 : PointCodec.encodePoint(row.point());
+return row.shardKey() == null ? json : json.set("shardKey", ShardKeyCodec.encodeKey(row.shardKey()));
     }
 
     private static String abbreviate(String text) {

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.PointId;
 import io.grape.model.json.ResultCodec;
 import io.grape.model.json.Trees;
@@ -23,7 +24,9 @@ record PointFormat(PayloadSelector payload, VectorSelector vectors) {
     }
 
     ObjectNode json(Hit point) {
-        return idJson(point.id()).put("version", point.version()).setAll(parts(point));
+        ObjectNode json = idJson(point.id());
+if (point.shardKey() != null) { json.set("shardKey", ShardKeyCodec.encodeKey(point.shardKey())); }
+return json.put("version", point.version()).setAll(parts(point));
     }
 
     ObjectNode rankedJson(Hit hit) {
@@ -47,6 +50,7 @@ record PointFormat(PayloadSelector payload, VectorSelector vectors) {
     }
 
     private String partsText(Hit point) {
-        return parts(point).valueStream().map(part -> "  " + Trees.toJson(part)).collect(Collectors.joining());
+        String key = point.shardKey() == null ? "" : "  key " + ShardKeyCodec.encodeKey(point.shardKey());
+return key + parts(point).valueStream().map(part -> "  " + Trees.toJson(part)).collect(Collectors.joining());
     }
 }

@@ -33,10 +33,13 @@ import tools.jackson.databind.JsonNode;
 final class QueryCommand extends PointsCommand {
     private static final List<String> STAGE_MEMBERS =
             List.of("query", "prefetch", "using", "filter", "params", "score_threshold", "limit", "lookup_from");
-    private static final List<String> RESULT_MEMBERS = List.of("offset", "with_payload", "with_vector");
+    private static final List<String> RESULT_MEMBERS = List.of("offset", "with_payload", "with_vector", "shard_key");
     private static final List<String> GROUP_MEMBERS = List.of("group_by", "group_size", "with_lookup");
 
     @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
@@ -57,9 +60,10 @@ final class QueryCommand extends PointsCommand {
                 ? ArgumentException.parsing("query", () -> ReadCodec.decodeGroups(body, request))
                 : null;
         OptionRules.of(spec).noEffectIf(grouped != null, "with group_by", "--explain");
-        ResultPrinter printer = printer();
+        shardKeys.requireSame(request.shardKey());
+ResultPrinter printer = printer();
         try (GrapeClient client = options.connect()) {
-            CollectionClient collection = consistency.open(client, name);
+            CollectionClient collection = consistency.open(client, name, shardKeys);
             if (grouped == null) {
                 printer.hits(request, collection.query(request), explain);
             } else {

@@ -41,6 +41,9 @@ final class RecallCommand extends ClientCommand {
     private static final int PROGRESS_INTERVAL_SECONDS = 10;
 
     @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
@@ -93,7 +96,7 @@ final class RecallCommand extends ClientCommand {
         List<Vector> vectors =
                 queries == null ? List.of() : JsonArguments.many("queries", queries, PointCodec::decodeVector);
         try (GrapeClient client = options.connect()) {
-            CollectionClient collection = client.on(client.collection(name));
+            CollectionClient collection = shardKeys.select(client.on(client.collection(name)));
             if (collection.collection().schema().column(using).spec().kind() != VectorSpec.Kind.DENSE) {
                 throw new ArgumentException(
                         "searches on vector '" + using + "' are always exact; choose a dense vector with --using");

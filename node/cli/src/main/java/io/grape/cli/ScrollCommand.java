@@ -28,6 +28,9 @@ final class ScrollCommand extends ClientCommand {
     private static final int MAX_PAGE_SIZE = 100;
 
     @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
@@ -64,7 +67,7 @@ final class ScrollCommand extends ClientCommand {
         ResultPrinter printer = printer();
         try (GrapeClient client = options.connect()) {
             long remaining = limit;
-            for (Hit point : consistency.open(client, name).scrollAll(request)) {
+            for (Hit point : consistency.open(client, name, shardKeys).scrollAll(request)) {
                 printer.print(() -> format.json(point), () -> Stream.of(format.line(point)));
                 if (printer.isClosed()) {
                     return ExitCode.FAULT;

@@ -42,6 +42,9 @@ import picocli.CommandLine.Option;
         })
 final class SearchCommand extends PointsCommand {
     @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
@@ -137,7 +140,7 @@ final class SearchCommand extends PointsCommand {
         Filter condition = condition();
         PointFormat format = projection.format();
         try (GrapeClient client = options.connect()) {
-            CollectionClient collection = consistency.open(client, name);
+            CollectionClient collection = consistency.open(client, name, shardKeys);
             VectorColumn column = column(collection.collection().schema());
             rules.noEffectIf(column.spec().kind() != VectorSpec.Kind.DENSE, "on sparse and multi-vectors", "--ef");
             Vector vector = queryVector(collection, column.name());

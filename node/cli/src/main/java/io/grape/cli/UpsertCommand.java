@@ -1,5 +1,13 @@
 package io.grape.cli;
 
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+import io.grape.model.key.ShardKey;
+import io.grape.model.json.ShardKeyCodec;
+import io.grape.model.filter.Filter;
+import java.util.Optional;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.WriteResult;
 import io.grape.model.Point;
@@ -50,10 +58,17 @@ final class UpsertCommand extends PointsCommand {
     public Integer call() {
         OptionRules.of(spec)
                 .noEffectIf(mode == Update.Mode.INSERT_ONLY, "with --mode insert_only", "--where", "--filter");
-        List<Point> points = JsonArguments.many("points", json, UpsertCommand::decode);
-        Update upsert = write.guard(new Update.Upsert(points, mode, filter.parse()));
+        List<Item> points = JsonArguments.many("points", json, UpsertCommand::decode);
+        Filter condition = filter.parse();
+Map<Optional<ShardKey>, List<Point>> byKey = new LinkedHashMap<>();
+points.forEach(item -> byKey.computeIfAbsent(Optional.ofNullable(item.key()), _ -> new ArrayList<>()).add(item.point()));
+List<Update> upserts = new ArrayList<>();
+byKey.forEach((key, owned) -> {
+Update upsert = write.guard(new Update.Upsert(owned, mode, condition));
+upserts.add(key.isPresent() ? upsert.shardKey(key.get()) : upsert);
+});
         try (GrapeClient client = options.connect()) {
-            WriteResult result = write.apply(client.on(name), List.of(upsert));
+            WriteResult result = write.apply(client.on(name), upserts);
             String summary = "Inserted " + result.inserted() + " and replaced " + result.replaced() + " of "
                     + points.size() + " points";
             printer().written(result, summary);
@@ -61,13 +76,16 @@ final class UpsertCommand extends PointsCommand {
         return ExitCode.OK;
     }
 
-    /** Also accepts the output of {@code collection scroll}, which has versions and quotes numeric ids. */
-    private static Point decode(JsonNode tree) {
-        Input.of(tree).allowOnly("id", "vector", "payload", "version");
+    /** Also accepts the output of {@code collection scroll}, which has versions and shard keys, and quotes numeric ids. */
+    private static Item decode(JsonNode tree) {
+        Input.of(tree).allowOnly("id", "vector", "payload", "version", "shardKey");
         ObjectNode point = (ObjectNode) tree;
         if (point.path("id").isString()) {
             point.set("id", PointCodec.encodeId(PointId.parse(point.get("id").stringValue())));
         }
-        return PointCodec.decodePoint(point.has("vector") ? point : point.set("vector", Trees.object()));
+        ShardKey key = Input.of(tree).get("shardKey").orNull(ShardKeyCodec::key);
+return new Item(key, PointCodec.decodePoint(point.has("vector") ? point : point.set("vector", Trees.object())));
     }
+
+private record Item(@Nullable ShardKey key, Point point) {}
 }

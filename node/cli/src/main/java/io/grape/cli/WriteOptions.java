@@ -1,5 +1,7 @@
 package io.grape.cli;
 
+import picocli.CommandLine.Mixin;
+import io.grape.model.update.Updates;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.WriteResult;
 import io.grape.model.update.Update;
@@ -9,7 +11,10 @@ import picocli.CommandLine.Option;
 
 /** The options shared by commands that write points. */
 final class WriteOptions {
-    @Option(
+    @Mixin
+private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+
+@Option(
             names = "--if-version",
             paramLabel = "VERSION",
             description = "Compare-and-set on one point: fail unless it has this version, or is absent if that is 0")
@@ -20,7 +25,8 @@ final class WriteOptions {
 
     /** Applies operations as one update. */
     WriteResult apply(CollectionClient collection, List<Update> operations) {
-        return (isAtomic ? collection.atomic() : collection).update(operations);
+        operations.forEach(operation -> shardKeys.requireSame(Updates.shardKeys(operation)));
+return shardKeys.select(isAtomic ? collection.atomic() : collection).update(operations);
     }
 
     /** Adds the condition, if there is one, to an operation. */

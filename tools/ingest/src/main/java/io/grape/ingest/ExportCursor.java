@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * requested while the caller writes the current one. Not thread-safe.
  */
 final class ExportCursor implements Iterator<Hit> {
-    private static final int PAGE_BYTES = 4 << 20;
-    private static final int MAX_PAGE_POINTS = 8192;
+    static final int PAGE_BYTES = 4 << 20;
+    static final int MAX_PAGE_POINTS = 8192;
     /** This many points of the maximum size fit in a reply. */
-    private static final int SAFE_PAGE_POINTS = 4;
+    static final int SAFE_PAGE_POINTS = 4;
 
     private final CollectionClient collection;
     private final Filter filter;

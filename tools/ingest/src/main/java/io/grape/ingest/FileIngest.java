@@ -167,7 +167,7 @@ final class FileIngest {
                 rows++;
                 continue;
             }
-            int lane = batch.laneOf(row.idHigh(), row.idLow());
+            int lane = batch.laneOf(row);
             if (!batch.fits(lane, length)) {
                 send(rows, source, rejects);
             }

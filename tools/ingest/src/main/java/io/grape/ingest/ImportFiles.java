@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import io.grape.model.key.ShardKey;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputRow;
@@ -33,8 +34,9 @@ public final class ImportFiles implements AutoCloseable {
      *
      * @param point the point, or null if the row is invalid
      * @param rejection the reason why it is invalid, or an empty string
+     * @param shardKey its shard key, or null
      */
-    public record SampleRow(@Nullable Point point, String rejection) {}
+    public record SampleRow(@Nullable Point point, String rejection, @Nullable ShardKey shardKey) {}
 
     private ImportFiles(Inputs inputs, Path firstPath, List<Path> copies) {
         this.inputs = inputs;
@@ -107,9 +109,9 @@ public final class ImportFiles implements AutoCloseable {
             // A point refers to the vector buffer of its row, so rows cannot be reused.
             for (InputRow row = new InputRow(); sample.size() < count && rows.next(row); row = new InputRow()) {
                 try {
-                    sample.add(new SampleRow(row.isValid() ? row.point() : null, row.reason()));
+                    sample.add(new SampleRow(row.isValid() ? row.point() : null, row.reason(), row.shardKey()));
                 } catch (ModelException invalid) {
-                    sample.add(new SampleRow(null, String.valueOf(invalid.getMessage())));
+                    sample.add(new SampleRow(null, String.valueOf(invalid.getMessage()), row.shardKey()));
                 }
             }
         }

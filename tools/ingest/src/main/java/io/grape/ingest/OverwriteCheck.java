@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import java.util.Objects;
 import io.grape.client.CollectionClient;
 import io.grape.ingest.format.InputRow;
 import io.grape.ingest.format.RowSource;
@@ -55,13 +56,21 @@ final class OverwriteCheck {
         return null;
     }
 
-    private @Nullable Hit find(PointId id) {
+    /** Like {@link #firstConflict}, for rows that have shard keys and are all numbered upwards from {@code firstId}. */
+@Nullable InputRow firstConflictUnderKeys(RowSource rows, long firstId) throws IOException {
+InputRow row = new InputRow();
+for (Hit stored : collection.scrollAll(vectorsFrom(PointId.of(firstId)))) {
+while (!row.hasId() || !row.isValid() || row.id().compareTo(stored.id()) < 0) {
+if (!rows.next(row)) { return null; }
+}
+if (row.id().equals(stored.id()) && Objects.equals(row.shardKey(), stored.shardKey()) && !matches(row.point(), stored)) { return row; }
+}
+return null;
+}
+
+private @Nullable Hit find(PointId id) {
         if (id.compareTo(pageStart) < 0 || (pageEnd != null && id.compareTo(pageEnd) >= 0)) {
-            var next = collection.scroll(ScrollRequest.all()
-                    .offset(id)
-                    .limit(PAGE_POINTS)
-                    .withPayload(PayloadSelector.NONE)
-                    .withVectors(VectorSelector.ALL));
+            var next = collection.scroll(vectorsFrom(id));
             page.clear();
             next.points().forEach(point -> page.put(point.id(), point));
             pageStart = id;
@@ -70,7 +79,9 @@ final class OverwriteCheck {
         return page.get(id);
     }
 
-    private boolean matches(Point row, Hit stored) {
+    private static ScrollRequest vectorsFrom(PointId id) { return ScrollRequest.all() .offset(id) .limit(PAGE_POINTS) .withPayload(PayloadSelector.NONE) .withVectors(VectorSelector.ALL); }
+
+private boolean matches(Point row, Hit stored) {
         return row.vectors().entrySet().stream().allMatch(entry -> {
             VectorSpec spec = schema.column(entry.getKey()).spec();
             Vector other = stored.vectors().get(entry.getKey());
@@ -86,7 +97,8 @@ final class OverwriteCheck {
     }
 
     private static boolean matches(float[] row, float[] stored, VectorSpec spec) {
-        if (spec.datatype() == Datatype.UINT8) {
+        if (row.length != stored.length) { return false; }
+if (spec.datatype() == Datatype.UINT8) {
             return IntStream.range(0, row.length).allMatch(i -> Math.clamp((long) row[i], 0, 255) == stored[i]);
         }
         double length = length(stored);

@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import io.grape.model.key.ShardKey;
 import io.grape.client.CollectionClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -48,6 +49,7 @@ final class RowNumbering {
      */
     Map<UUID, Long> firstIds(@Nullable IngestCheckpoint saved) throws IOException {
         boolean isResuming = saved != null;
+if (inputs.hasShardKeys()) { return firstIdsUnderKeys(isResuming); }
         Map<UUID, Long> recorded = new HashMap<>();
         List<JsonNode> imports = imports();
         for (UUID file : inputs.fileIdentities()) {
@@ -76,7 +78,21 @@ final class RowNumbering {
         return firstIds;
     }
 
-    private void requireNotOverwritten(Map<UUID, Long> firstIds, long importedRows) throws IOException {
+    /** A record per shard key would not fit the metadata, so these rows are numbered only on request. */
+private Map<UUID, Long> firstIdsUnderKeys(boolean isResuming) throws IOException {
+Long requested = inputs.options().firstId();
+if (requested == null) { return Map.of(); }
+Map<UUID, Long> firstIds = inputs.numberFrom(requested);
+ShardKey key = inputs.options().shardKey();
+if (isResuming || (key != null && !collection.hasShardKey(key))) { return firstIds; }
+try (RowSource rows = inputs.open(firstIds)) {
+InputRow row = new OverwriteCheck(key == null ? collection : collection.withShardKey(key)).firstConflictUnderKeys(rows, requested);
+if (row != null) { throw wouldReplace(row.id() + " of shard key " + row.shardKey()); }
+}
+return firstIds;
+}
+
+private void requireNotOverwritten(Map<UUID, Long> firstIds, long importedRows) throws IOException {
         try (RowSource rows = inputs.open(firstIds)) {
             rows.skip(importedRows);
             InputRow row = new OverwriteCheck(collection).firstConflict(rows);
@@ -136,10 +152,9 @@ final class RowNumbering {
         if (next != null
                 && !next.isUuid()
                 && Long.compareUnsigned(next.number() - firstId, inputs.countRows(file)) < 0) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "--first-id " + inputs.options().firstId() + " would replace the existing point " + next
-                            + "; choose unused ids, delete the points first, or remove the option to generate UUIDs");
+            throw wouldReplace(next.toString());
         }
     }
+
+private GrapeException wouldReplace(String point) { return new GrapeException( ErrorCode.INVALID_CONFIGURATION, "--first-id " + inputs.options().firstId() + " would replace the existing point " + point + "; choose unused ids, delete the points first, or remove the option to generate UUIDs"); }
 }

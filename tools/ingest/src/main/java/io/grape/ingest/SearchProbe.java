@@ -1,5 +1,10 @@
 package io.grape.ingest;
 
+import java.util.concurrent.CompletableFuture;
+import io.grape.model.schema.Sharding;
+import io.grape.client.CollectionClient;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.PayloadSelector;
 import io.grape.client.CallbackClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.callback.HitCursor;
@@ -29,6 +34,7 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     private static final int NEIGHBOURS = 10;
 
     private final CallbackClient client;
+private final CollectionClient queries;
     private final CollectionInfo collection;
     private final LatencyBudget budget;
     private final RateLimiter rateLimiter;
@@ -48,7 +54,8 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
             RateLimiter rateLimiter,
             LongSupplier committedPoints) {
         this.client = client.callbacks(TIMEOUT);
-        this.collection = collection;
+        this.queries = client.on(collection).withConsistency(Consistency.LOCAL).withTimeout(TIMEOUT);
+this.collection = collection;
         this.budget = budget;
         this.rateLimiter = rateLimiter;
         this.committedPoints = committedPoints;
@@ -77,7 +84,7 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
             float[] vector = query;
             if (vector != null && isInFlight.compareAndSet(false, true)) {
                 sentNs = System.nanoTime();
-                if (!client.search(collection, vector, NEIGHBOURS, Consistency.LOCAL, this)) {
+                if (collection.schema().sharding() == Sharding.BY_KEY) { searchAllKeys(vector); } else if (!client.search(collection, vector, NEIGHBOURS, Consistency.LOCAL, this)) {
                     isInFlight.set(false);
                 }
             }
@@ -94,7 +101,16 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
         }
     }
 
-    @Override
+    /** The callback API cannot search a collection with shard keys. */
+private void searchAllKeys(float[] vector) {
+QueryRequest request = QueryRequest.nearest(vector).limit(NEIGHBOURS).withPayload(PayloadSelector.NONE);
+CompletableFuture<?> _ = queries.queryAsync(request).whenComplete((_, failure) -> {
+window.record(failure == null ? System.nanoTime() - sentNs : TIMEOUT.toNanos());
+isInFlight.set(false);
+});
+}
+
+@Override
     public void onHits(HitCursor hits) {
         window.record(System.nanoTime() - sentNs);
         isInFlight.set(false);

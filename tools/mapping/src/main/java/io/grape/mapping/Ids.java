@@ -31,7 +31,7 @@ public final class Ids {
             return value;
         }
         String text = text(value);
-        if (NUMBER.matcher(text).matches() && new BigInteger(text).bitLength() <= Long.SIZE) {
+        if (isNumber(text)) {
             return Long.parseUnsignedLong(text);
         }
         Matcher uuid = UUID_SYNTAX.matcher(text);
@@ -42,7 +42,9 @@ public final class Ids {
         return new UUID(HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
     }
 
-    private static String text(Object value) {
+    static boolean isNumber(String text) { return NUMBER.matcher(text).matches() && new BigInteger(text).bitLength() <= Long.SIZE; }
+
+private static String text(Object value) {
         if (value instanceof Double || value instanceof Float) {
             // pandas stores an integer column that has missing values as floats.
             double number = ((Number) value).doubleValue();

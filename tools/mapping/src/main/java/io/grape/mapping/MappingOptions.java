@@ -11,13 +11,24 @@ import org.jspecify.annotations.Nullable;
  * @param vectorColumns each {@code [NAME=]COLUMN} or {@code [NAME=]FIRST..LAST}; empty to infer them
  * @param payloadColumn column whose members become top-level payload fields, or null for {@code payload}
  * @param droppedColumns columns that are not imported
+ * @param shardKeyColumn column that holds the shard key of each row, or null
  */
 public record MappingOptions(
         @Nullable String idColumn,
         boolean generateIds,
         List<String> vectorColumns,
         @Nullable String payloadColumn,
-        List<String> droppedColumns) {
+        List<String> droppedColumns, @Nullable String shardKeyColumn) {
     /** Infers everything. */
     public static final MappingOptions DEFAULTS = new MappingOptions(null, false, List.of(), null, List.of());
+
+/** Creates options without a shard key column. */
+public MappingOptions(@Nullable String idColumn, boolean generateIds, List<String> vectorColumns, @Nullable String payloadColumn, List<String> droppedColumns) {
+this(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, null);
+}
+
+/** Returns a copy with the given shard key column. */
+public MappingOptions shardKeyColumn(@Nullable String column) {
+return new MappingOptions(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, column);
+}
 }

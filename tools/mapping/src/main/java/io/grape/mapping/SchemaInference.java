@@ -1,5 +1,6 @@
 package io.grape.mapping;
 
+import java.util.Arrays;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,11 +22,13 @@ public final class SchemaInference {
 
     private final List<Map<String, @Nullable Object>> sample;
     private final List<String> columns;
+private final @Nullable String keyColumn;
 
-    private SchemaInference(List<Map<String, @Nullable Object>> sample) {
+    private SchemaInference(List<Map<String, @Nullable Object>> sample, @Nullable String keyOption) {
         this.sample = sample;
         this.columns =
                 sample.stream().flatMap(row -> row.keySet().stream()).distinct().toList();
+this.keyColumn = keyOption == null || sample.isEmpty() ? keyOption : resolve("--shard-key-column", keyOption);
     }
 
     /**
@@ -37,7 +40,7 @@ public final class SchemaInference {
      */
     public static ColumnMapping infer(
             List<Map<String, @Nullable Object>> sample, MappingOptions options, @Nullable List<VectorField> declared) {
-        return new SchemaInference(sample).mapping(options, declared);
+        return new SchemaInference(sample, options.shardKeyColumn()).mapping(options, declared);
     }
 
     /** Returns whether a column with this name is taken for the id. */
@@ -59,6 +62,7 @@ public final class SchemaInference {
         List<String> free = new ArrayList<>(columns);
         free.removeAll(dropped);
         free.remove(payload);
+free.remove(keyColumn);
         String id = options.idColumn() != null
                 ? resolve("--id-column", options.idColumn())
                 : options.generateIds() ? null : findId(free);
@@ -80,7 +84,7 @@ public final class SchemaInference {
         if (vectors.stream().map(VectorField::name).distinct().count() < vectors.size()) {
             throw new MappingException("two vectors have the same name; name each with --vector-column NAME=COLUMN");
         }
-        return new ColumnMapping(columns, id, vectors, payload, dropped, declared != null);
+        return new ColumnMapping(columns, id, keyColumn, vectors, payload, dropped, declared != null);
     }
 
     private @Nullable String findId(List<String> free) {
@@ -95,7 +99,7 @@ public final class SchemaInference {
         return free.stream()
                 .filter(column -> INDEX_NAME.matcher(column).matches())
                 .filter(column -> values(column).stream().anyMatch(String.class::isInstance))
-                .filter(column -> new HashSet<>(values(column)).size() == sample.size())
+                .filter(column -> distinctIds(column) == sample.size())
                 .findFirst()
                 .orElse(null);
     }
@@ -105,7 +109,7 @@ public final class SchemaInference {
         if (values.stream().noneMatch(value -> value instanceof Number || value instanceof String)) {
             return false;
         }
-        int distinct = new HashSet<>(values).size();
+        long distinct = distinctIds(column);
         if (values.size() >= MIN_ROWS_TO_JUDGE_IDS && distinct * 2 < values.size()) {
             throw new MappingException("column '" + column + "' has only " + distinct + " distinct values in "
                     + values.size() + " rows; use --generate-ids to keep every row, or --id-column " + column
@@ -114,7 +118,13 @@ public final class SchemaInference {
         return true;
     }
 
-    private List<Object> values(String column) {
+    /** An id need only be unique within its shard key. */
+private long distinctIds(String column) {
+if (keyColumn == null) { return new HashSet<>(values(column)).size(); }
+return sample.stream().filter(row -> row.get(column) != null).map(row -> Arrays.asList(row.get(keyColumn), row.get(column))).distinct().count();
+}
+
+private List<Object> values(String column) {
         return new VectorFinder(sample).values(List.of(column));
     }
 

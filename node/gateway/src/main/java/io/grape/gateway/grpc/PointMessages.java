@@ -1,11 +1,13 @@
 package io.grape.gateway.grpc;
 
+import io.grape.model.key.ShardKey;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.Hit;
 import io.grape.model.query.HitGroup;
+import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Points;
 import java.math.BigInteger;
@@ -89,7 +91,8 @@ final class PointMessages {
         if (hit.orderValue() != null) {
             point.setOrderValue(orderValue(hit.orderValue()));
         }
-        return point.build();
+        if (hit.shardKey() != null) { point.setShardKey(shardKey(hit.shardKey())); }
+return point.build();
     }
 
     private static Points.RetrievedPoint retrievedPoint(Hit hit) {
@@ -101,10 +104,18 @@ final class PointMessages {
         if (hit.orderValue() != null) {
             point.setOrderValue(orderValue(hit.orderValue()));
         }
-        return point.build();
+        if (hit.shardKey() != null) { point.setShardKey(shardKey(hit.shardKey())); }
+return point.build();
     }
 
-    private static Points.OrderValue orderValue(Number number) {
+    private static Collections.ShardKey.Builder shardKey(ShardKey key) {
+return switch (key) {
+case ShardKey.Text(String text) -> Collections.ShardKey.newBuilder().setKeyword(text);
+case ShardKey.Numeric(long number) -> Collections.ShardKey.newBuilder().setNumber(number);
+};
+}
+
+private static Points.OrderValue orderValue(Number number) {
         Points.OrderValue.Builder value = Points.OrderValue.newBuilder();
         return (number instanceof Long ? value.setInt(number.longValue()) : value.setFloat(number.doubleValue()))
                 .build();

@@ -62,10 +62,6 @@ final class Services extends HandlerRegistry {
         SnapshotsGrpc.getServiceDescriptor()
                 .getMethods()
                 .forEach(stub -> methods.add(unsupported(stub, "use 'grape backup'")));
-        String tenants = "store the key in the payload and filter on it";
-        methods.add(unsupported(CollectionsGrpc.getListShardKeysMethod(), tenants));
-        methods.add(unsupported(CollectionsGrpc.getCreateShardKeyMethod(), tenants));
-        methods.add(unsupported(CollectionsGrpc.getDeleteShardKeyMethod(), tenants));
         methods.add(unsupported(CollectionsGrpc.getCollectionClusterInfoMethod(), "use grape.v1.Cluster/GetShards"));
         methods.add(unsupported(
                 CollectionsGrpc.getUpdateCollectionClusterSetupMethod(), "use grape.v1.Cluster/RunRebalance"));

@@ -1,5 +1,7 @@
 package io.grape.gateway.rest;
 
+import io.grape.model.json.Input;
+import io.grape.gateway.core.ShardKeyOperations;
 import static io.grape.gateway.rest.RestCall.COLLECTION;
 import static io.grape.gateway.rest.RestCall.route;
 
@@ -19,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Routes for collections, their schemas and their aliases. */
+/** Routes for collections, their schemas, aliases and shard keys. */
 final class CollectionRoutes {
     private CollectionRoutes() {}
 
@@ -50,7 +52,10 @@ final class CollectionRoutes {
                         COLLECTION + "/aliases",
                         Role.READ,
                         call -> aliases(List.of(call.client().collection(call.name())))),
-                alter("PUT", "/index", call -> SchemaCodec.decodeCreateIndex(TuningOptions.check(call.body()))),
+                route("GET", COLLECTION + "/shards", Role.READ, call -> ShardKeyOperations.list(call.collection())),
+route("PUT", COLLECTION + "/shards", Role.WRITE, CollectionRoutes::createShardKey),
+route("POST", COLLECTION + "/shards/delete", Role.WRITE, CollectionRoutes::deleteShardKey),
+alter("PUT", "/index", call -> SchemaCodec.decodeCreateIndex(TuningOptions.check(call.body()))),
                 alter(
                         "DELETE",
                         "/index/{field}",
@@ -104,4 +109,14 @@ final class CollectionRoutes {
         }
         return result;
     }
+
+private static JsonNode createShardKey(RestCall call) {
+ShardKeyOperations.create(call.client(), call.collection(), Input.of(call.body()));
+return Trees.scalar(true);
+}
+
+private static JsonNode deleteShardKey(RestCall call) {
+ShardKeyOperations.delete(call.collection(), Input.of(call.body()));
+return Trees.scalar(true);
+}
 }

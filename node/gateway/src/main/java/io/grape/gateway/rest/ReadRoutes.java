@@ -1,5 +1,6 @@
 package io.grape.gateway.rest;
 
+import io.grape.model.ModelException;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;
@@ -77,7 +78,11 @@ final class ReadRoutes {
     }
 
     private static List<JsonNode> batch(RestCall call, Function<JsonNode, QueryRequest> decoder) {
-        List<QueryRequest> requests = Input.of(call.body()).get("searches").list(in -> decoder.apply(in.node()));
+        if (call.body().hasNonNull("shard_key")) {
+// Ignoring it would return the points of other tenants.
+throw ModelException.badRequest("a batch has no shard_key of its own; put it in each search");
+}
+List<QueryRequest> requests = Input.of(call.body()).get("searches").list(in -> decoder.apply(in.node()));
         CollectionClient collection = call.collection();
         call.reserve(requests.stream()
                 .mapToLong(request -> Operations.resultBytes(

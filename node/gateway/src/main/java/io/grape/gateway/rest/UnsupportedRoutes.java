@@ -10,7 +10,6 @@ import java.util.List;
 
 /** Routes that manage Qdrant's own cluster and storage. Each answers 501 and names Grape's equivalent. */
 final class UnsupportedRoutes {
-    private static final String TENANTS = "store the key in the payload and filter on it";
     private static final String BACKUPS = "use 'grape backup'";
 
     private final List<Route> routes = new ArrayList<>();
@@ -19,8 +18,6 @@ final class UnsupportedRoutes {
 
     static List<Route> all() {
         UnsupportedRoutes table = new UnsupportedRoutes();
-        table.add(COLLECTION + "/shards", TENANTS, "GET", "PUT");
-        table.add(COLLECTION + "/shards/delete", TENANTS, "POST");
         table.add(COLLECTION + "/cluster", "use GET /grape/v1/shards and 'grape rebalance'", "GET", "POST");
         table.add("/cluster", "use GET /grape/v1/cluster or 'grape status'", "GET");
         table.add("/cluster/telemetry", "use GET /metrics on each node", "GET");

@@ -20,29 +20,44 @@ function payloadCell({ payload }) {
 export function pointTable(points, findSimilar) {
   return table(points,
     ['Id', (point) => h('code', {}, pointId(point.id))],
+    'shard_key' in points[0] && ['Shard key', (point) => h('code', {}, JSON.stringify(point.shard_key))],
     'score' in points[0] && ['Score', (point) => JSON.stringify(point.score), 'number'],
     ['Payload', payloadCell, 'wide'],
     points.some((point) => point.vector) && ['Vector', (point) => payloadCell({ payload: point.vector }), 'wide'],
-    findSimilar && ['Action', ({ id }) =>
-      h('button.small', { ariaLabel: `Find similar to ${pointId(id)}`, onclick: () => findSimilar(id) }, 'Find similar')]);
+    findSimilar && ['Action', ({ id, shard_key: key }) =>
+      h('button.small', { ariaLabel: `Find similar to ${pointId(id)}`, onclick: () => findSimilar(id, key) }, 'Find similar')]);
+}
+
+/** As in the CLI, digits are a number unless they are in double quotes. */
+function parseShardKey(text) {
+  if (/^(0|[1-9]\d*)$/.test(text)) {
+    return Number.isSafeInteger(Number(text)) ? Number(text) : JSON.rawJSON(text);
+  }
+  return text === '' ? undefined : text.replace(/^"(.*)"$/, '$1');
 }
 
 export function pointBrowser(path, findSimilar, pageSignal) {
   const output = loading();
   const present = presenter(output, pageSignal);
   const where = h('input', { ariaLabel: 'Filter', placeholder: "year >= 2020 and lang in ('en', 'fr')", spellcheck: false });
+  const shardKey = h('input', { ariaLabel: 'Shard key', placeholder: 'All shard keys', spellcheck: false });
 
   /** `offsets` holds the first id of each page from the second to the one to show. */
-  async function page(filter, total, offsets, signal) {
+  async function page(selection, total, offsets, signal) {
     const { points, next_page_offset: next } =
-      await post(`${path}/points/scroll`, { filter, limit: PAGE_SIZE, offset: offsets.at(-1) }, signal);
+      await post(`${path}/points/scroll`, { ...selection, limit: PAGE_SIZE, offset: offsets.at(-1) }, signal);
     if (points.length === 0) {
-      return empty(filter || offsets.length > 0 ? 'No points match.' : 'This collection has no points.');
+      return empty(selection.filter || selection.shard_key !== undefined || offsets.length > 0 ? 'No points match.' : 'This collection has no points.');
+    }
+    const spansKeys = 'shard_key' in points[0] && selection.shard_key === undefined;
+    if (spansKeys && !shardKey.parentNode) {
+      where.after(shardKey);
     }
     const button = (label, disabled, target) =>
-      h('button.small', { disabled, onclick: () => present((latest) => page(filter, total, target, latest)) }, label);
+      h('button.small', { disabled, onclick: () => present((latest) => page(selection, total, target, latest)) }, label);
     const skipped = offsets.length * PAGE_SIZE;
     return [
+      ...(spansKeys ? [h('div.toolbar', {}, muted('An id under several shard keys is listed once. Enter a key to see all its points.'))] : []),
       pointTable(points, findSimilar),
       h('footer', {}, `${count(skipped + 1)}–${count(skipped + points.length)} of ${plural(total, 'point')}`,
         h('div.actions', {},
@@ -53,8 +68,9 @@ export function pointBrowser(path, findSimilar, pageSignal) {
 
   async function firstPage(signal) {
     const filter = where.value.trim() ? await post('/grape/v1/filter', { where: where.value }, signal) : undefined;
-    const matches = await post(`${path}/points/count`, { filter }, signal);
-    return page(filter, matches.count, [], signal);
+    const selection = { filter, shard_key: parseShardKey(shardKey.value) };
+    const matches = await post(`${path}/points/count`, selection, signal);
+    return page(selection, matches.count, [], signal);
   }
 
   present(firstPage);

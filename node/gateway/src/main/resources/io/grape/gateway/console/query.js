@@ -40,8 +40,8 @@ export function queryEditor(path, vectors, pageSignal) {
     ];
   }
 
-  async function searchNear(id) {
-    text.value = requestText({ query: id, using: using.value || undefined });
+  async function searchNear(id, shardKey) {
+    text.value = requestText({ query: id, using: using.value || undefined, shard_key: shardKey });
     text.focus({ preventScroll: true });
     await present(run);
     element.scrollIntoView();

@@ -125,7 +125,7 @@ class GrpcSecurityTest {
                 ".*/(Get|List|Query|Search|Recommend|Discover|Scroll|Count|Facet|CollectionExists|.*Check).*")) {
             return Role.READ;
         }
-        return method.matches(".*(Points|Updates)/.*") ? Role.WRITE : Role.ADMIN;
+        return method.matches(".*(Points|Updates)/.*|.*ShardKey") ? Role.WRITE : Role.ADMIN;
     }
 
     @Test

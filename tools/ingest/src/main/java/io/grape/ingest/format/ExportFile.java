@@ -1,5 +1,12 @@
 package io.grape.ingest.format;
 
+import java.util.Objects;
+import tools.jackson.databind.node.ObjectNode;
+import io.grape.model.key.ShardKey;
+import io.grape.model.json.ShardKeyCodec;
+import io.grape.model.schema.Sharding;
+import io.grape.model.json.Input;
+import io.grape.mapping.KeyValues;
 import dev.hardwood.OutputFile;
 import dev.hardwood.metadata.CompressionCodec;
 import dev.hardwood.metadata.LogicalType;
@@ -37,7 +44,12 @@ public final class ExportFile {
     /** Key in the metadata of a Parquet file, or member of the first line of JSON. */
     static final String SCHEMA_KEY = "grape_schema";
 
-    private static final long GROUP_BYTES = 16 << 20;
+    static final String SHARD_KEY = "shard_key";
+
+/** Member of the recorded schema that lists the shard keys without points. */
+private static final String EMPTY_KEYS = "empty_shard_keys";
+
+private static final long GROUP_BYTES = 16 << 20;
 
     private ExportFile() {}
 
@@ -67,7 +79,7 @@ public final class ExportFile {
     }
 
     /** Writes JSON Lines, closes the writer and returns the number of points. */
-    public static long writeJsonLines(Writer out, CollectionSchema schema, Iterable<Hit> points) throws IOException {
+    public static long writeJsonLines(Writer out, CollectionSchema schema, List<ShardKey> emptyKeys, Iterable<Hit> points) throws IOException {
         long count = 0;
         try (JsonGenerator json =
                 JsonValues.JSON.writer().withRootValueSeparator("").createGenerator(out)) {
@@ -78,7 +90,8 @@ public final class ExportFile {
                                 point.id().isUuid()
                                         ? "\"" + point.id() + "\""
                                         : point.id().toString());
-                if (hasOnlyDefault(schema)) {
+                if (point.shardKey() != null) { json.writeName(SHARD_KEY).writeRawValue(Trees.toJson(ShardKeyCodec.encodeKey(point.shardKey()))); }
+if (hasOnlyDefault(schema)) {
                     point.vectors().values().forEach(vector -> writeVector(json.writeName(Table.VECTOR), vector));
                 } else if (!point.vectors().isEmpty()) {
                     json.writeObjectPropertyStart(Table.VECTOR);
@@ -87,7 +100,7 @@ public final class ExportFile {
                 }
                 json.writeName("payload").writeRawValue(payload(point));
                 if (count++ == 0) {
-                    json.writeStringProperty(SCHEMA_KEY, Trees.toJson(SchemaCodec.encode(schema)));
+                    json.writeStringProperty(SCHEMA_KEY, declaration(schema, emptyKeys));
                 }
                 json.writeEndObject().writeRaw('\n');
             }
@@ -97,7 +110,24 @@ public final class ExportFile {
         return count;
     }
 
-    static String payload(Hit point) {
+    private static String declaration(CollectionSchema schema, List<ShardKey> emptyKeys) {
+ObjectNode tree = SchemaCodec.encode(schema);
+return Trees.toJson(emptyKeys.isEmpty() ? tree : tree.set(EMPTY_KEYS, Trees.array(emptyKeys, ShardKeyCodec::encodeKey)));
+}
+
+static List<ShardKey> emptyKeys(String declaration) {
+return Input.of(Trees.fromJson(declaration)).get(EMPTY_KEYS).optionalList(ShardKeyCodec::key);
+}
+
+/** Returns the text that {@link KeyValues#parse} maps to a point's key, because a Parquet column has one type. */
+static String keyText(Hit point) {
+if (point.shardKey() instanceof ShardKey.Text(String text)) {
+return KeyValues.parse(text).equals(text) ? text : "\"" + text + "\"";
+}
+return Objects.requireNonNull(point.shardKey()).toString();
+}
+
+static String payload(Hit point) {
         return point.payload().isEmpty() ? "{}" : new String(Payloads.toBytes(point.payload()), StandardCharsets.UTF_8);
     }
 
@@ -128,7 +158,7 @@ public final class ExportFile {
     }
 
     /** Writes a Parquet file and returns the number of points. */
-    public static long writeParquet(Path path, CollectionSchema schema, Iterable<Hit> points) throws IOException {
+    public static long writeParquet(Path path, CollectionSchema schema, List<ShardKey> emptyKeys, Iterable<Hit> points) throws IOException {
         WriterConfig config = WriterConfig.builder()
                 .codec(CompressionCodec.SNAPPY)
                 .encoding(ColumnEncoding.PLAIN)
@@ -136,7 +166,7 @@ public final class ExportFile {
                 .build();
         long count = 0;
         try (ParquetFileWriter file = ParquetFileWriter.create(OutputFile.of(path), parquetSchema(schema), config)) {
-            file.keyValueMetadata(SCHEMA_KEY, Trees.toJson(SchemaCodec.encode(schema)));
+            file.keyValueMetadata(SCHEMA_KEY, declaration(schema, emptyKeys));
             ParquetBatch batch = new ParquetBatch(schema);
             for (Iterator<Hit> remaining = points.iterator(); remaining.hasNext(); ) {
                 count += batch.fill(remaining);
@@ -151,7 +181,8 @@ public final class ExportFile {
         Consumer<FileSchema.ElementBuilder> floats = element -> element.primitive(PhysicalType.FLOAT, required);
         FileSchema.Builder builder =
                 FileSchema.builder("points").addColumn("id", PhysicalType.BYTE_ARRAY, required, LogicalType.string());
-        for (VectorColumn column : schema.columns()) {
+        if (schema.sharding() == Sharding.BY_KEY) { builder.addColumn(SHARD_KEY, PhysicalType.BYTE_ARRAY, required, LogicalType.string()); }
+for (VectorColumn column : schema.columns()) {
             String name = columnName(column.name());
             switch (column.spec().kind()) {
                 case DENSE -> builder.list(name, RepetitionType.OPTIONAL, floats);

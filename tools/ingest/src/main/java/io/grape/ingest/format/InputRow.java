@@ -1,5 +1,6 @@
 package io.grape.ingest.format;
 
+import io.grape.model.key.ShardKey;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.mapping.Values;
 import io.grape.model.ModelException;
@@ -22,6 +23,7 @@ public final class InputRow {
     private boolean hasId;
     private long idHigh;
     private long idLow;
+private @Nullable ShardKey shardKey;
     private float[] buffer = NO_VECTOR;
     private Map<String, Object> bufferByName = Map.of();
     private Map<String, Object> vectors = Map.of();
@@ -33,6 +35,7 @@ public final class InputRow {
     /** Releases the row's values. */
     public void clear() {
         hasId = false;
+shardKey = null;
         vectors = Map.of();
         payload = null;
         point = null;
@@ -113,7 +116,12 @@ public final class InputRow {
         return idLow;
     }
 
-    /** Returns whether the row has a dense default vector and no other. */
+    void shardKey(@Nullable ShardKey key) { shardKey = key; }
+
+/** Returns the shard key, or null if the import has no keys. */
+public @Nullable ShardKey shardKey() { return shardKey; }
+
+/** Returns whether the row has a dense default vector and no other. */
     public boolean isPlain() {
         return vectors.size() == 1 && vectors.get(Vector.DEFAULT_NAME) instanceof float[];
     }

@@ -1,5 +1,7 @@
 package io.grape.ingest.format;
 
+import io.grape.model.key.ShardKey;
+import io.grape.model.schema.Sharding;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.mapping.Ids;
@@ -71,7 +73,7 @@ public final class Inputs {
     private void requireDistinctLeadingIds() {
         Map<String, SourceFile> byId = new HashMap<>();
         for (SourceFile file : files) {
-            SourceFile other = file.leadingId() == null ? null : byId.put(String.valueOf(file.leadingId()), file);
+            SourceFile other = file.leadingId() == null ? null : byId.put(file.leadingId(), file);
             if (other != null && !other.identity().equals(file.identity())) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
@@ -129,6 +131,9 @@ public final class Inputs {
             return;
         }
         files.add(file);
+if ((file.mapping().shardKeyColumn() == null) != (files.getFirst().mapping().shardKeyColumn() == null)) {
+throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "only one of " + files.getFirst().path() + " and " + path + " has shard keys; import them separately");
+}
         if (!file.vectors().equals(files.getFirst().vectors())) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
@@ -153,7 +158,17 @@ public final class Inputs {
         return files.stream().anyMatch(file -> file.mapping().idColumn() != null);
     }
 
-    /** Returns a digest of the files that does not depend on their location. */
+    /** Returns whether the rows have shard keys. Either all valid rows do, or none. */
+public boolean hasShardKeys() {
+return options.shardKey() != null || files.getFirst().mapping().shardKeyColumn() != null;
+}
+
+/** Returns the shard keys without points that exports have recorded. */
+public List<ShardKey> emptyKeys() {
+return files.stream().flatMap(file -> file.emptyKeys().stream()).toList();
+}
+
+/** Returns a digest of the files that does not depend on their location. */
     public UUID identity() {
         return Ids.hash(files.stream().map(SourceFile::identity).toList().toString());
     }
@@ -165,7 +180,7 @@ public final class Inputs {
      */
     public CollectionSchema schema(@Nullable Metric metric) {
         CollectionSchema exported = files.getFirst().schema();
-        CollectionSchema schema = CollectionSchema.empty();
+        CollectionSchema schema = CollectionSchema.empty().sharding(hasShardKeys() ? Sharding.BY_KEY : Sharding.BY_ID);
         for (VectorField field : vectors()) {
             VectorSpec spec = exported != null
                     ? exported.column(field.name()).spec()
@@ -253,8 +268,8 @@ public final class Inputs {
         return new RowSource(files, options, (file, _) -> firstIds.get(file));
     }
 
-    /** Starts reading all files. Rows are numbered consecutively, unless any file {@link #hasIds}. */
+    /** Starts reading all files. Rows are numbered consecutively, if they would be in a new collection. */
     public RowSource open(long firstId) {
-        return hasIds() ? open(Map.of()) : new RowSource(files, options, (_, rowsBefore) -> firstId + rowsBefore);
+        return hasIds() || (hasShardKeys() && options.firstId() == null) ? open(Map.of()) : new RowSource(files, options, (_, rowsBefore) -> firstId + rowsBefore);
     }
 }

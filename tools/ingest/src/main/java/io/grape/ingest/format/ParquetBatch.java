@@ -1,5 +1,6 @@
 package io.grape.ingest.format;
 
+import io.grape.model.schema.Sharding;
 import dev.hardwood.Validity;
 import dev.hardwood.writer.ColumnBatch;
 import io.grape.model.Vector;
@@ -53,7 +54,8 @@ final class ParquetBatch {
                 points.stream()
                         .map(point -> point.id().toString().getBytes(StandardCharsets.UTF_8))
                         .toArray(byte[][]::new));
-        batch.bytes("payload", payloads.toArray(byte[][]::new));
+        if (schema.sharding() == Sharding.BY_KEY) { batch.bytes(ExportFile.SHARD_KEY, points.stream().map(point -> ExportFile.keyText(point).getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new)); }
+batch.bytes("payload", payloads.toArray(byte[][]::new));
         schema.columns().forEach(column -> writeVectors(batch, column));
     }
 

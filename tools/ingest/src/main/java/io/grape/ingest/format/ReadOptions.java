@@ -1,5 +1,6 @@
 package io.grape.ingest.format;
 
+import io.grape.model.key.ShardKey;
 import io.grape.codecs.GrapeException;
 import io.grape.mapping.MappingOptions;
 import java.util.Locale;
@@ -13,17 +14,23 @@ import org.jspecify.annotations.Nullable;
  * @param dataset array to read from an HDF5, npz or JSON file, or null to infer it
  * @param header whether a CSV file has a header, or null to infer it
  * @param firstId first id of rows without ids, or null to choose ids that are not in use
+ * @param shardKey shard key of all rows, or null if a column holds their keys or they have none
  */
 public record ReadOptions(
         @Nullable InputFormat format,
         MappingOptions columns,
         @Nullable String dataset,
         @Nullable Boolean header,
-        @Nullable Long firstId) {
+        @Nullable Long firstId, @Nullable ShardKey shardKey) {
     /** Infers everything. */
     public static final ReadOptions DEFAULTS = new ReadOptions(null, MappingOptions.DEFAULTS, null, null, null);
 
-    /** Rejects options that have no effect on a format. */
+    /** Creates options without a common shard key. */
+public ReadOptions(@Nullable InputFormat format, MappingOptions columns, @Nullable String dataset, @Nullable Boolean header, @Nullable Long firstId) {
+this(format, columns, dataset, header, firstId, null);
+}
+
+/** Rejects options that have no effect on a format. */
     void requireApplicable(OpenFile file, InputFormat fileFormat) {
         String files = fileFormat.name().toLowerCase(Locale.ROOT) + " files";
         if (dataset != null

@@ -1,5 +1,7 @@
 package io.grape.ingest.format;
 
+import io.grape.model.key.ShardKey;
+import io.grape.mapping.KeyValues;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.mapping.ColumnMapping;
@@ -57,6 +59,7 @@ public final class RowSource implements AutoCloseable {
      */
     public boolean next(InputRow row) throws IOException {
         row.clear();
+row.shardKey(options.shardKey());
         if (!advance(row)) {
             return false;
         }
@@ -128,7 +131,9 @@ public final class RowSource implements AutoCloseable {
         } else {
             row.id(pointId(id));
         }
-        row.vectors(mapping.vectors(values));
+        Object key = mapping.shardKey(values);
+if (key != null) { row.shardKey(shardKey(source.hasUntypedKeys() && key instanceof String text ? KeyValues.parse(text) : key)); }
+row.vectors(mapping.vectors(values));
         if (values.get(mapping.payloadColumn()) instanceof String text
                 && JsonValues.containerOrText(text) instanceof Map<?, ?> members) {
             values.put(mapping.payloadColumn(), members);
@@ -152,7 +157,12 @@ public final class RowSource implements AutoCloseable {
         return id instanceof UUID uuid ? PointId.of(uuid) : PointId.of((Long) id);
     }
 
-    private void generateId(InputRow row) {
+    /** Converts a result of {@link KeyValues}. */
+public static ShardKey shardKey(Object key) {
+return key instanceof Long number ? ShardKey.of(number) : ShardKey.of((String) key);
+}
+
+private void generateId(InputRow row) {
         if (options.columns().idColumn() != null) {
             throw new MappingException("id column '" + source.mapping().idColumn() + "' is null or missing");
         }

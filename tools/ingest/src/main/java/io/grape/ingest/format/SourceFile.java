@@ -1,5 +1,7 @@
 package io.grape.ingest.format;
 
+import io.grape.model.key.ShardKey;
+import io.grape.model.schema.Sharding;
 import io.grape.mapping.ColumnMapping;
 import io.grape.mapping.Ids;
 import io.grape.mapping.MappingException;
@@ -35,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * @param identity digest of the file's name, partition, dataset, size and content, which is sampled above 64 MiB
  * @param partition columns from directory names of the form {@code key=value}
  * @param mapping roles of the columns
- * @param leadingId value of the id column in the first row, or null
+ * @param leadingId describes the id of the first row and its shard key; null if it has no id
+ * @param hasUntypedKeys whether the shard key column is text that can also stand for numbers
+ * @param emptyKeys shard keys of the exported collection that have no points
  * @param schema schema of the exported collection, or null if the file is not an export
  * @param metric default metric of a file that is not an export
  * @param unread arrays in the file that are not imported
@@ -47,7 +51,7 @@ record SourceFile(
         UUID identity,
         Map<String, Object> partition,
         ColumnMapping mapping,
-        @Nullable Object leadingId,
+        @Nullable String leadingId, boolean hasUntypedKeys, List<ShardKey> emptyKeys,
         @Nullable CollectionSchema schema,
         Metric metric,
         List<String> unread) {
@@ -79,12 +83,12 @@ record SourceFile(
                         format == InputFormat.GLOVE && sample.getFirst().containsKey(WordTable.WORD)
                                 ? withWordIds(options.columns())
                                 : options.columns();
-                ColumnMapping mapping = SchemaInference.infer(
+                boolean hasExportedKeys = schema != null && schema.sharding() == Sharding.BY_KEY && !columns.droppedColumns().contains(ExportFile.SHARD_KEY);
+if (hasExportedKeys && columns.shardKeyColumn() == null) { columns = columns.shardKeyColumn(ExportFile.SHARD_KEY); }
+ColumnMapping mapping = SchemaInference.infer(
                         sample, columns, schema == null ? null : ExportFile.fields(format, schema));
-                if (options.firstId() != null && mapping.idColumn() != null) {
-                    throw ReadOptions.noEffect(
-                            file, "--first-id", "the rows have their own ids and --generate-ids is not given");
-                }
+                requireEffect(options, mapping, file);
+hasExportedKeys &= ExportFile.SHARD_KEY.equals(mapping.shardKeyColumn());
                 UUID identity = Ids.hash(name + "\n" + options.dataset() + "\n" + digest(path));
                 return new SourceFile(
                         path,
@@ -93,9 +97,9 @@ record SourceFile(
                         identity,
                         partition,
                         mapping,
-                        sample.isEmpty() || mapping.idColumn() == null
-                                ? null
-                                : sample.getFirst().get(mapping.idColumn()),
+                        sample.isEmpty() ? null : describeId(sample.getFirst(), mapping),
+format == InputFormat.CSV || format == InputFormat.TSV || (hasExportedKeys && format == InputFormat.PARQUET),
+hasExportedKeys && declared != null ? ExportFile.emptyKeys(declared) : List.of(),
                         columns.vectorColumns().isEmpty() ? schema : null,
                         format == InputFormat.HDF5 ? Hdf5Cursor.metric(path) : Metric.COSINE,
                         table.unread());
@@ -107,11 +111,26 @@ record SourceFile(
         }
     }
 
-    private static MappingOptions withWordIds(MappingOptions given) {
+    private static void requireEffect(ReadOptions options, ColumnMapping mapping, OpenFile file) {
+if (options.firstId() != null && mapping.idColumn() != null) {
+throw ReadOptions.noEffect( file, "--first-id", "the rows have their own ids and --generate-ids is not given");
+}
+if (options.shardKey() != null && mapping.shardKeyColumn() != null) {
+throw ReadOptions.noEffect(file, "--shard-key", "the rows have their own keys and --drop-column " + mapping.shardKeyColumn() + " is not given");
+}
+}
+
+private static @Nullable String describeId(Map<String, @Nullable Object> row, ColumnMapping mapping) {
+Object id = mapping.idColumn() == null ? null : row.get(mapping.idColumn());
+String key = mapping.shardKeyColumn() == null ? "" : " of shard key " + JsonValues.tree(row.get(mapping.shardKeyColumn()));
+return id == null ? null : id + key;
+}
+
+private static MappingOptions withWordIds(MappingOptions given) {
         return given.idColumn() != null || given.generateIds()
                 ? given
                 : new MappingOptions(
-                        WordTable.WORD, false, given.vectorColumns(), given.payloadColumn(), given.droppedColumns());
+                        WordTable.WORD, false, given.vectorColumns(), given.payloadColumn(), given.droppedColumns(), given.shardKeyColumn());
     }
 
     private static List<Map<String, @Nullable Object>> sample(OpenFile file, Table table) throws IOException {
