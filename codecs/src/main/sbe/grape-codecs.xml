@@ -93,6 +93,12 @@
             <validValue name="RUN" description="Start a plan">2</validValue>
             <validValue name="END" description="End the plan; no executable moves remain">3</validValue>
         </enum>
+        <enum name="PinAction" encodingType="uint8" description="Step in the life of a backup's pin">
+            <validValue name="HOLD" description="Pin the group's state, and delay its writes for up to two seconds">0</validValue>
+            <validValue name="RELEASE" description="End the hold, and report whether the group has changed since it began">1</validValue>
+            <validValue name="RENEW" description="Keep the pin for another minute">2</validValue>
+            <validValue name="UNPIN" description="End the hold and discard the pin">3</validValue>
+        </enum>
         <enum name="RebalanceOperation" encodingType="uint8" description="Rebalancing operation requested by an operator">
             <validValue name="STATUS" description="Report the progress of the current plan">0</validValue>
             <validValue name="PLAN" description="Compute a plan without running it">1</validValue>
@@ -1084,6 +1090,37 @@
         <field name="pageBytes" id="9" type="int32" description="Approximate size of the rows of all groups together, up to 16 MiB"/>
         <field name="consistency" id="10" type="Consistency" description="Consistency level"/>
         <field name="withRows" id="11" type="BooleanType" description="Whether to return the rows as well as their count and digest"/>
+    </sbe:message>
+    <sbe:message name="ChangePin" id="540" sinceVersion="5" description="Creates, renews or discards a backup's pin through a group's log; idempotent">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="pinId" id="3" type="int64" description="Random number that identifies one attempt of a backup"/>
+        <field name="groupId" id="4" type="int32" description="Target group; null = the metadata group"/>
+        <field name="action" id="5" type="PinAction" description="The step"/>
+    </sbe:message>
+    <sbe:message name="PinReply" id="541" sinceVersion="5" description="Describes the pin after a ChangePin; a missing pin is reported as COMPACTED">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="pinIndex" id="3" type="int64" description="Log index of the pinned state"/>
+        <field name="catalogRevision" id="4" type="int64" description="Catalog revision at that index"/>
+        <field name="isConfirmed" id="5" type="BooleanType" description="Whether the log has a RELEASE, and no change between the pin and it"/>
+        <data name="shards" id="6" type="varDataEncoding" description="Bitmap of the readable shards at that index, lowest bit first"/>
+    </sbe:message>
+    <sbe:message name="ExportPinnedRows" id="542" sinceVersion="5" description="An ExportRows that reads a pinned state">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
+        <field name="from" id="4" type="pointId" description="First id of the range"/>
+        <field name="until" id="5" type="pointId" description="First id after the range; 0 = no end"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="groupId" id="7" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="timeoutMs" id="8" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="pageBytes" id="9" type="int32" description="Approximate size of the rows of all groups together, up to 16 MiB"/>
+        <field name="consistency" id="10" type="Consistency" description="Consistency level"/>
+        <field name="withRows" id="11" type="BooleanType" description="Whether to return the rows as well as their count and digest"/>
+        <field name="pinId" id="12" type="int64" description="As in ChangePin"/>
+        <field name="pinIndex" id="13" type="int64" description="As in PinReply"/>
+        <data name="omittedShards" id="14" type="varDataEncoding" description="Bitmap of the shards that are read from another group"/>
     </sbe:message>
     <sbe:message name="ExportedRows" id="361" sinceVersion="4" description="The body of the QueryReply to ExportRows">
         <field name="next" id="1" type="pointId" description="First id in the range that did not fit; 0 = none"/>

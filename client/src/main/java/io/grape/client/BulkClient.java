@@ -53,6 +53,16 @@ public final class BulkClient {
         return new SequencedWrites(router);
     }
 
+    /**
+     * Pins all collections at one instant during this call. Writes wait meanwhile, for at most two seconds. Needs feature
+     * version 3 and a key that covers all collections.
+     *
+     * @throws io.grape.codecs.GrapeException with {@code COMPACTED} if a hold ended early; try again after a pause
+     */
+    public ClusterSnapshot snapshot() {
+        return ClusterSnapshot.take(router);
+    }
+
     /** Returns the API with which backups read and write the stored form of a collection's points. */
     public RowTransfer rows(CollectionInfo collection) {
         return new RowTransfer(router, collection);

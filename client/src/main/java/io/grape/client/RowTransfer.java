@@ -3,6 +3,7 @@ package io.grape.client;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.ExportRange;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
@@ -19,11 +20,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads and writes the points of one collection in their stored form, for backup and restore. Reads are linearizable
- * and cover every shard exactly once. Obtain an instance from {@link BulkClient#rows}.
+ * Reads and writes the points of one collection in their stored form, for backup and restore. Reads cover every
+ * shard exactly once. They are linearizable on an instance from {@link BulkClient#rows}, and show one instant on an instance
+ * from {@link ClusterSnapshot#rows}. Under custom sharding, ids are stored ids, and key records count as points.
  *
  * <p>Thread-safe. All methods block, and report failures as {@link GrapeException}.
  */
@@ -33,6 +36,7 @@ public final class RowTransfer {
 
     private final RequestRouter router;
     private final CollectionInfo collection;
+    private final Function<ExportRange, List<GroupPage>> source;
 
     /**
      * The start of a range.
@@ -56,11 +60,27 @@ public final class RowTransfer {
         }
     }
 
-    private record GroupPage(List<EncodedRow> rows, Digest digest, PointId next) {}
+    /** One group's reply. */
+    record GroupPage(List<EncodedRow> rows, Digest digest, PointId next) {
+        static GroupPage decode(ByteBuffer body) {
+            var page = new ExportedRowsDecoder()
+                    .wrapAndApplyHeader(new UnsafeBuffer(body), body.position(), new MessageHeaderDecoder());
+            int length = page.skipRows();
+            return new GroupPage(
+                    EncodedRow.split(body.slice(page.limit() - length, length)),
+                    new Digest(page.rowCount(), page.digest()),
+                    new PointId(page.next().high(), page.next().low()));
+        }
+    }
 
     RowTransfer(RequestRouter router, CollectionInfo collection) {
+        this(router, collection, range -> exportLatest(router, collection, range));
+    }
+
+    RowTransfer(RequestRouter router, CollectionInfo collection, Function<ExportRange, List<GroupPage>> source) {
         this.router = router;
         this.collection = collection;
+        this.source = source;
     }
 
     /**
@@ -71,7 +91,7 @@ public final class RowTransfer {
      * @param pageBytes approximate size of the page, up to 16 MiB
      */
     public Page read(PointId from, PointId until, int pageBytes) {
-        List<GroupPage> groups = export(from, until, pageBytes, true);
+        List<GroupPage> groups = source.apply(new ExportRange(from, until, pageBytes, true));
         PointId end = groups.stream()
                 .map(GroupPage::next)
                 .filter(next -> !next.equals(UNBOUNDED))
@@ -88,7 +108,7 @@ public final class RowTransfer {
 
     /** Returns the digest of a range without transferring it, or nothing if it exceeds a {@linkplain #read page}. */
     public Optional<Digest> digest(PointId from, PointId until, int pageBytes) {
-        List<GroupPage> groups = export(from, until, pageBytes, false);
+        List<GroupPage> groups = source.apply(new ExportRange(from, until, pageBytes, false));
         return groups.stream().allMatch(group -> group.next().equals(UNBOUNDED))
                 ? groups.stream()
                         .map(GroupPage::digest)
@@ -96,19 +116,10 @@ public final class RowTransfer {
                 : Optional.empty();
     }
 
-    private List<GroupPage> export(PointId from, PointId until, int pageBytes, boolean withRows) {
-        ClientRequest request = router.request().exportRows(collection, from, until, pageBytes, withRows);
-        List<GroupPage> groups = new ArrayList<>();
-        for (ByteBuffer body : router.await(request, ReplyDecoder::bodies).values()) {
-            var page = new ExportedRowsDecoder()
-                    .wrapAndApplyHeader(new UnsafeBuffer(body), body.position(), new MessageHeaderDecoder());
-            int length = page.skipRows();
-            groups.add(new GroupPage(
-                    EncodedRow.split(body.slice(page.limit() - length, length)),
-                    new Digest(page.rowCount(), page.digest()),
-                    new PointId(page.next().high(), page.next().low())));
-        }
-        return groups;
+    private static List<GroupPage> exportLatest(RequestRouter router, CollectionInfo collection, ExportRange range) {
+        return router.await(router.request().exportRows(collection, range), ReplyDecoder::bodies).values().stream()
+                .map(GroupPage::decode)
+                .toList();
     }
 
     /**

@@ -27,7 +27,7 @@ class PublicApiTest {
                         .map(type -> type.getName().substring(ROOT.length())))
                 .containsExactlyInAnyOrder(words("""
                 GrapeClient ClientConfig RetryAdvice CollectionClient CallbackClient ChangeFeed
-                BulkClient BatchIngestor SequencedWrites RowTransfer ClusterAdmin ShardAdmin NodeClient
+                BulkClient BatchIngestor SequencedWrites RowTransfer ClusterSnapshot ClusterAdmin ShardAdmin NodeClient
                 collection.CollectionInfo collection.Consistency collection.Position collection.QueryResult
                 collection.GroupPlan collection.ScrollPage collection.CountResult collection.WriteResult
                 collection.UpdateException bulk.PointBatch bulk.EncodedRow feed.Change feed.ChangesPage

@@ -2,6 +2,7 @@ package io.grape.codecs;
 
 import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
+import io.grape.codecs.sbe.ChangePinDecoder;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
@@ -10,6 +11,7 @@ import io.grape.codecs.sbe.CompactionReplyDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.DropCollectionDecoder;
+import io.grape.codecs.sbe.ExportPinnedRowsDecoder;
 import io.grape.codecs.sbe.ExportRowsDecoder;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyDecoder;
@@ -23,6 +25,7 @@ import io.grape.codecs.sbe.NamedDeleteDecoder;
 import io.grape.codecs.sbe.NamedGetDecoder;
 import io.grape.codecs.sbe.NamedSearchDecoder;
 import io.grape.codecs.sbe.NamedUpsertDecoder;
+import io.grape.codecs.sbe.PinReplyDecoder;
 import io.grape.codecs.sbe.PlacementQueryDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
 import io.grape.codecs.sbe.QueryDecoder;
@@ -174,6 +177,22 @@ public enum Operation {
             Routing.ALL_SHARDS,
             Merge.CONCATENATE),
 
+    /** Like {@link #EXPORT_ROWS}, from a pinned state. The client addresses each group. */
+    EXPORT_PINNED_ROWS(
+            ExportPinnedRowsDecoder.TEMPLATE_ID,
+            QueryReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ALL_SHARDS,
+            Merge.NONE),
+    /** Pins a group's state for a backup. It enters the log, but changes no replicated state. */
+    CHANGE_PIN(
+            ChangePinDecoder.TEMPLATE_ID,
+            PinReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.READ,
+            Routing.ANY_GROUP,
+            Merge.NONE),
     /** Writes points in their stored form, for a restore. The client addresses each part to its group. */
     IMPORT_ROWS(
             ImportRowsDecoder.TEMPLATE_ID,
@@ -476,6 +495,7 @@ public enum Operation {
     @HotPath
     public int minFeatureVersion() {
         return switch (this) {
+            case CHANGE_PIN, EXPORT_PINNED_ROWS -> FeatureVersion.RELEASE_0_3;
             case COMPACT_COLLECTION, IMPORT_ROWS -> FeatureVersion.MAINTENANCE;
             case NAMED_UPSERT, NAMED_DELETE, REBUILD_COLLECTION -> FeatureVersion.RELEASE_0_3;
             default -> FeatureVersion.INITIAL;
@@ -483,7 +503,7 @@ public enum Operation {
     }
 
     /**
-     * Returns the operation whose message this one extends with more fixed fields, or else this one. Both share the plain
+     * Returns the operation whose message this one extends with more fields, or else this one. Both share the plain
      * operation's decoder and handler.
      */
     @HotPath
@@ -491,6 +511,7 @@ public enum Operation {
         return switch (this) {
             case NAMED_UPSERT -> UPSERT;
             case NAMED_DELETE -> DELETE;
+            case EXPORT_PINNED_ROWS -> EXPORT_ROWS;
             case NAMED_GET -> GET;
             case NAMED_SEARCH -> SEARCH;
             default -> this;
@@ -504,7 +525,7 @@ public enum Operation {
 
     /** Returns whether overload may reject the operation: any read of points, except those of a backup. */
     public boolean isSheddable() {
-        return kind == Kind.READ && routing.isSharded() && this != EXPORT_ROWS;
+        return kind == Kind.READ && routing.isSharded() && this != EXPORT_ROWS && this != EXPORT_PINNED_ROWS;
     }
 
     /** Returns how the client combines the replies of several groups. */

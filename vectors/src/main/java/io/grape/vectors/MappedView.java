@@ -72,6 +72,13 @@ final class MappedView implements StoreView {
         }
     }
 
+    /** Begins at an earlier state, including the columns that have been dropped since. Their files stay mapped. */
+    void beginAt(long earlierSequence, StoredColumn[] earlierColumns) {
+        begin();
+        columns = earlierColumns;
+        moveTo(earlierSequence);
+    }
+
     /** Starts a snapshot without a pin, which only the writer may do. */
     @HotPath
     MappedView moveToLatest(long latestSequence) {

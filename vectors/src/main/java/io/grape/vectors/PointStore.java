@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -410,6 +411,18 @@ public final class PointStore implements AutoCloseable {
     /** Creates a view for use by one thread. The caller must close it. */
     public StoreView newView() {
         return new MappedView(this);
+    }
+
+    /**
+     * Captures the published state, which stays readable until the store is closed and does not delay that. Writer thread
+     * only.
+     *
+     * @return a thread-safe action that begins one of this store's views at that state
+     */
+    public Consumer<StoreView> captureState() {
+        long published = sequence();
+        StoredColumn[] publishedColumns = rows.files().columns();
+        return view -> ((MappedView) view).beginAt(published, publishedColumns);
     }
 
     /** Creates a searcher of the first column for use by one thread. The caller must close it. */

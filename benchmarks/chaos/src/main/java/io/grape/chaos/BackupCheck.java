@@ -25,12 +25,14 @@ import java.util.stream.IntStream;
 
 /**
  * Repeatedly writes, backs up, restores and prunes during the faults. A round may fail because the cluster is
- * unavailable, but a restore that succeeds must contain every write acknowledged before its backup. Only {@link #stop}
+ * unavailable, but a restore that succeeds must contain every write acknowledged before its backup, and show one
+ * instant of a concurrent {@link WriteChain}. Only {@link #stop}
  * is thread-safe.
  */
 final class BackupCheck implements Runnable {
     private static final String SOURCE = "backed-up";
     private static final String RESTORED = "restored";
+    private static final String RESTORED_CHAIN = "restored-chain";
     private static final int POINTS_PER_ROUND = 50;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -38,6 +40,7 @@ final class BackupCheck implements Runnable {
     private final LocalCluster cluster;
     private final Path directory;
     private final Map<PointId, Float> acknowledged = new HashMap<>();
+    private final WriteChain chain = new WriteChain();
     private volatile boolean isStopped;
     private int writes;
     private int restores;
@@ -96,8 +99,14 @@ final class BackupCheck implements Runnable {
         points.forEach(point -> acknowledged.put(point.id(), (float) writes));
         writes++;
         try (BackupRepository repository = BackupRepository.open(directory.toString(), null)) {
-            BackupInfo backup = Backup.to(repository).run(client);
+            int chainLength = chain.acknowledged();
+            BackupInfo backup = chain.during(client, () -> Backup.to(repository).run(client));
             repository.prune(1, false);
+            Restore.of(repository, backup.id())
+                    .collection(WriteChain.COLLECTION, RESTORED_CHAIN)
+                    .overwrite(true)
+                    .run(client);
+            WriteChain.check(client.on(RESTORED_CHAIN), chainLength);
             Restore.of(repository, backup.id())
                     .collection(SOURCE, RESTORED)
                     .overwrite(true)

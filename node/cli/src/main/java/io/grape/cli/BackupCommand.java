@@ -204,11 +204,12 @@ final class BackupCommand extends BaseCommand implements Runnable {
                 ? backup.problem()
                 : String.format(
                         Locale.ROOT,
-                        "%s, %,d bytes (%,d added), cluster %s",
+                        "%s, %,d bytes (%,d added), cluster %s%s",
                         summarize(info),
                         info.bytes(),
                         info.addedBytes(),
-                        info.clusterUid());
+                        info.clusterUid(),
+                        info.isOneInstant() ? "" : ", not one instant");
         return backup.id() + "  " + state(backup) + "  " + details;
     }
 
@@ -222,6 +223,7 @@ final class BackupCommand extends BaseCommand implements Runnable {
                 .put("points", info.points())
                 .put("bytes", info.bytes())
                 .put("addedBytes", info.addedBytes())
+                .put("oneInstant", info.isOneInstant())
                 .set("collections", collectionsJson(info));
     }
 

@@ -56,6 +56,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -256,12 +260,117 @@ class BackupTest {
     }
 
     @Test
-    void catalogChangesAreFollowed() {
+    void concurrentBackupsEachContainAPrefixOfCausallyOrderedWrites() {
+        CollectionClient points = fill("points", 0, 1009);
+        AtomicInteger acknowledged = new AtomicInteger();
+        AtomicBoolean isDone = new AtomicBoolean();
+        List<Manifest> backups = new CopyOnWriteArrayList<>();
+        Runnable backUpTwice = () -> IntStream.range(0, 2).forEach(_ -> {
+            int before = acknowledged.get();
+            Manifest manifest = backUp(onFirstChunk(() -> {
+                int target = acknowledged.get() + 5;
+                Wait.until("writes during the copy", () -> acknowledged.get() >= target);
+            }));
+            assertThat(manifest.points()).isGreaterThanOrEqualTo(1009 + before);
+            backups.add(manifest);
+        });
+        CollectionClient later = client.on(client.createCollection("later", 16, Metric.DOT));
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            Runnable write = () -> {
+                for (int step = 0; !isDone.get(); step = acknowledged.incrementAndGet()) {
+                    (step % 2 == 0 ? points : later).upsert(Point.of(1009 + step, new float[16]));
+                }
+            };
+            CompletableFuture<Void> writes = CompletableFuture.runAsync(write, threads);
+            CompletableFuture.allOf(
+                            CompletableFuture.runAsync(backUpTwice, threads),
+                            CompletableFuture.runAsync(backUpTwice, threads))
+                    .whenComplete((_, _) -> isDone.set(true))
+                    .join();
+            writes.join();
+        }
+        for (Manifest backup : backups) {
+            assertThat(backup.ranges()
+                            .flatMap(range -> repository().read(range).stream())
+                            .mapToLong(row -> row.id().low())
+                            .max())
+                    .as("no write is missing before the last one")
+                    .hasValue(backup.points() - 1);
+        }
+    }
+
+    @Test
+    void nothingThatHappensDuringTheCopyChangesTheBackup() {
+        fill("first", 0, 1);
+        CollectionClient points = fill("points", 0, 500);
+        points.addVector("extra", VectorSpec.dense(1, Metric.DOT));
+        points.update(Update.updateVectors(Point.of(0).vector("extra", 1)));
+        fill("dropped", 0, 5);
+        List<Point> before = contents("points");
+
+        Manifest manifest = backUp(onFirstChunk(() -> {
+            points.update(Update.delete(Selector.ids(1, 2)), Update.setPayload(Selector.ids(3), Map.of("a", 1)));
+            points.dropVector("extra");
+            migrate(2);
+            points.compact();
+            client.dropCollection("dropped");
+            fill("new", 0, 7);
+        }));
+
+        assertThat(manifest.info().collections()).isEqualTo(Map.of("first", 1L, "points", 500L, "dropped", 5L));
+        assertThat(repository().latest().isOneInstant()).isTrue();
+        restorer(repository(), false).restore(List.of(manifest.select("points", "copy")));
+        assertThat(contents("copy")).isEqualTo(before);
+    }
+
+    @Test
+    void lostPinRestartsTheBackup() {
+        fill("first", 0, 1);
+        fill("points", 0, 50);
+        fill("dropped", 0, 5);
+        Manifest manifest = backUp(onFirstChunk(() -> {
+            fill("points", 50, 60);
+            client.dropCollection("dropped");
+            NODES.getLast().close();
+            relaunchLastNode();
+        }));
+        assertThat(manifest.info().collections()).isEqualTo(Map.of("first", 1L, "points", 60L));
+        assertRestores(manifest, "points");
+    }
+
+    @Test
+    void restoreContinuesAfterATimeout() {
+        fill("points", 0, 50);
+        Manifest manifest = backUp();
+        AtomicBoolean isDown = new AtomicBoolean();
+        BackupRepository stopsNode = onFirstChunk(() -> {
+            NODES.getLast().close();
+            isDown.set(true);
+        });
+        Runnable recover = () -> {
+            if (isDown.getAndSet(false)) {
+                relaunchLastNode();
+            }
+        };
+        try (GrapeClient impatient = GrapeClient.connect(ClientConfig.builder()
+                .endpoints(List.of(endpoint()))
+                .requestTimeout(Duration.ofSeconds(3))
+                .build())) {
+            new Restorer(impatient, stopsNode, false, BackupListener.NONE, new Retries(_ -> recover.run()))
+                    .restore(List.of(manifest.select("points", "copy")));
+        } finally {
+            recover.run();
+        }
+        assertThat(contents("copy")).isEqualTo(contents("points"));
+    }
+
+    @Test
+    void catalogChangesAreFollowedBelowFeatureVersion3() {
         CollectionClient points = fill("points", 0, 3000);
         points.addVector("extra", VectorSpec.dense(1, Metric.DOT));
         points.update(Update.updateVectors(Point.of(0).vector("extra", 1)));
         fill("old", 0, 5);
-        Manifest manifest = backUp(onFirstChunk(() -> {
+        Manifest manifest = backUpUnpinned(onFirstChunk(() -> {
             points.dropVector("extra");
             points.rename("renamed");
             fill("new", 0, 7);
@@ -271,6 +380,7 @@ class BackupTest {
                 .extracting(entry -> entry.definition().name())
                 .containsExactly("renamed", "new");
         assertRestores(manifest, "renamed");
+        assertThat(cli(ExitCode.OK, "list", directory)).contains("not one instant");
     }
 
     @Test
@@ -333,7 +443,7 @@ class BackupTest {
             client.updateAliases(AliasAction.create("current", name));
         };
         switchAlias.run();
-        assertThatThrownBy(() -> backUp(onEachChunk(switchAlias))).hasMessageContaining("'current'");
+        assertThatThrownBy(() -> backUpUnpinned(onEachChunk(switchAlias))).hasMessageContaining("'current'");
         assertThat(repository().listing().complete()).isEmpty();
     }
 
@@ -558,7 +668,20 @@ class BackupTest {
     }
 
     private static Manifest backUp(BackupRepository repository) {
-        return BackupWriter.create(client, repository, false, CHUNK_BYTES, BackupListener.NONE);
+        return writer(repository).create(false);
+    }
+
+    private static Manifest backUpUnpinned(BackupRepository repository) {
+        return writer(repository).create(false, BackupInfo.UNKNOWN_CLUSTER, false);
+    }
+
+    private static BackupWriter writer(BackupRepository repository) {
+        return new BackupWriter(client, repository, CHUNK_BYTES, BackupListener.NONE, Retries.DEFAULT);
+    }
+
+    private static void relaunchLastNode() {
+        NODES.add(GrapeNode.launch(NODES.removeLast().config()));
+        client.listCollections();
     }
 
     private Manifest backUp(GrapeClient source, boolean isFull) {
@@ -567,7 +690,7 @@ class BackupTest {
     }
 
     private static Restorer restorer(BackupRepository repository, boolean mayOverwrite) {
-        return new Restorer(client, repository, mayOverwrite, BackupListener.NONE);
+        return new Restorer(client, repository, mayOverwrite, BackupListener.NONE, Retries.DEFAULT);
     }
 
     private BackupRepository repository() {

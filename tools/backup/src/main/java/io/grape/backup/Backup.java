@@ -38,13 +38,15 @@ public final class Backup {
     }
 
     /**
-     * Creates a backup that includes every write acknowledged before this call.
+     * Creates a backup that includes every write acknowledged before this call, and shows
+     * {@linkplain BackupInfo#isOneInstant one instant}. Transient errors are retried a few times.
      *
      * @param client a client whose key, if it has one, covers all collections
      * @throws io.grape.codecs.GrapeException if the cluster or the storage fails; the backup then stays incomplete
      */
     public BackupInfo run(GrapeClient client) {
-        return BackupWriter.create(client, repository, isFull, CHUNK_BYTES, listener)
+        return new BackupWriter(client, repository, CHUNK_BYTES, listener, Retries.DEFAULT)
+                .create(isFull)
                 .info();
     }
 }

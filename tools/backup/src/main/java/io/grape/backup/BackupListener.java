@@ -7,7 +7,7 @@ public interface BackupListener {
     BackupListener NONE = (_, _, _) -> {};
 
     /**
-     * Called after each range of ids, which holds a few megabytes.
+     * Called after each range of ids, which holds a few megabytes. The count starts again if a backup restarts.
      *
      * @param collection name of the collection that is being copied
      * @param points its points that are done, including those shared with an earlier backup

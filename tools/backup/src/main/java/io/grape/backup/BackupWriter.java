@@ -1,5 +1,6 @@
 package io.grape.backup;
 
+import io.grape.client.ClusterSnapshot;
 import io.grape.client.GrapeClient;
 import io.grape.client.RowTransfer;
 import io.grape.client.admin.ClusterStatus;
@@ -13,11 +14,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -26,9 +25,6 @@ import org.slf4j.LoggerFactory;
 
 /** Copies a running cluster into a repository, one range of ids at a time. */
 final class BackupWriter {
-    /** Maximum number of passes that copy the collections created during the previous pass. */
-    private static final int MAX_CATALOG_ROUNDS = 4;
-
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration UID_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration UID_POLL_INTERVAL = Duration.ofMillis(50);
@@ -37,34 +33,45 @@ final class BackupWriter {
 
     private final GrapeClient client;
     private final BackupRepository repository;
-    private final String id;
     private final int chunkBytes;
-    private final Map<String, Long> storedChunks;
+    private final BackupListener listener;
+    private final Retries retries;
     private final AtomicLong nextChunk = new AtomicLong();
+    /**
+     * The ranges of the parent or of an earlier attempt, by collection id. A parent without a UID may come from another
+     * cluster. That is safe, because only digests decide what is shared.
+     */
+    private final Map<Integer, List<Manifest.Range>> storedRanges = new HashMap<>();
 
-    private BackupWriter(
-            GrapeClient client,
-            BackupRepository repository,
-            String id,
-            int chunkBytes,
-            Map<String, Long> storedChunks) {
+    private String id = "";
+    private Map<String, Long> storedChunks = Map.of();
+
+    BackupWriter(
+            GrapeClient client, BackupRepository repository, int chunkBytes, BackupListener listener, Retries retries) {
         this.client = client;
         this.repository = repository;
-        this.id = id;
         this.chunkBytes = chunkBytes;
-        this.storedChunks = storedChunks;
+        this.listener = listener;
+        this.retries = retries;
     }
 
-    static Manifest create(
-            GrapeClient client, BackupRepository repository, boolean isFull, int chunkBytes, BackupListener listener) {
+    /** Creates a backup. Call once. */
+    Manifest create(boolean isFull) {
         // Fails for a key that is limited to some collections, whose backup would silently omit the others.
-        client.status();
-        String clusterUid = awaitClusterUid(client);
+        int featureVersion = retries.get(client::status).activeFeatureVersion();
+        String clusterUid = retries.get(() -> awaitClusterUid(client));
+        boolean canPin = featureVersion >= FeatureVersion.RELEASE_0_3 || !clusterUid.equals(BackupInfo.UNKNOWN_CLUSTER);
+        return create(isFull, clusterUid, canPin);
+    }
+
+    Manifest create(boolean isFull, String clusterUid, boolean canPin) {
         // The marker comes first, so that a concurrent prune keeps the chunks of the parent.
-        String id = repository.begin(Instant.now());
-        List<Manifest.Entry> parent = isFull ? List.of() : latestCollections(repository, clusterUid);
-        Manifest manifest = new BackupWriter(client, repository, id, chunkBytes, repository.chunkSizes())
-                .copyAll(clusterUid, parent, listener);
+        id = repository.begin(Instant.now());
+        if (!isFull) {
+            latestCollections(repository, clusterUid)
+                    .forEach(entry -> storedRanges.put(entry.definition().id(), entry.ranges()));
+        }
+        Manifest manifest = new Manifest(id, clusterUid, canPin, canPin ? copyOneInstant() : copyUnpinned());
         repository.commit(manifest);
         return manifest;
     }
@@ -109,75 +116,51 @@ final class BackupWriter {
         }
     }
 
-    /**
-     * Takes the definitions from a listing that follows the copy, so they describe every column in the rows except
-     * dropped ones. Collections that are new in that listing are copied too, because they may have replaced others.
-     */
-    private Manifest copyAll(String clusterUid, List<Manifest.Entry> parent, BackupListener listener) {
-        Map<Integer, List<Manifest.Range>> copied = new HashMap<>();
-        List<CollectionInfo> collections = listCollections();
-        Set<String> initialNames = new HashSet<>();
-        collections.forEach(
-                collection -> initialNames.addAll(collection.definition().names()));
-        for (int round = 0;
-                round < MAX_CATALOG_ROUNDS
-                        && !collections.stream().map(CollectionInfo::id).allMatch(copied::containsKey);
-                round++) {
-            for (CollectionInfo collection : collections) {
-                LongConsumer progress = points -> listener.onProgress(collection.name(), points, collection.points());
-                try {
-                    copied.computeIfAbsent(
-                            collection.id(),
-                            _ -> copy(client.bulk().rows(collection), rangesOf(parent, collection), progress));
-                } catch (GrapeException failure) {
-                    if (failure.code() != ErrorCode.UNKNOWN_COLLECTION
-                            || listCollections().stream().anyMatch(other -> other.id() == collection.id())) {
-                        throw failure;
-                    }
-                }
+    private List<Manifest.Entry> copyOneInstant() {
+        try {
+            return retries.repeatOn(code -> code == ErrorCode.COMPACTED, this::copySnapshot);
+        } catch (GrapeException failure) {
+            if (failure.code() != ErrorCode.COMPACTED) {
+                throw failure;
             }
-            collections = listCollections();
+            throw new GrapeException(
+                    ErrorCode.TIMED_OUT,
+                    "the backup failed in " + Retries.MAX_ATTEMPTS + " attempts: " + failure.getMessage()
+                            + ". Check 'grape status' for restarting or overloaded nodes",
+                    failure);
         }
-        List<Manifest.Entry> entries = new ArrayList<>();
-        for (CollectionInfo collection : collections) {
-            List<Manifest.Range> ranges = copied.get(collection.id());
-            if (ranges != null) {
+    }
+
+    private List<Manifest.Entry> copySnapshot() {
+        storedChunks = repository.chunkSizes();
+        try (ClusterSnapshot snapshot = retries.get(client.bulk()::snapshot)) {
+            List<Manifest.Entry> entries = new ArrayList<>();
+            for (CollectionInfo collection : withoutStaging(snapshot.collections())) {
+                List<Manifest.Range> ranges = copy(collection, snapshot.rows(collection));
+                storedRanges.put(collection.id(), ranges);
                 entries.add(new Manifest.Entry(collection.definition(), ranges));
-            } else {
-                requireNewNames(collection, initialNames);
             }
-        }
-        return new Manifest(id, clusterUid, List.copyOf(entries));
-    }
-
-    /** A collection that was created during the backup may be omitted only if no earlier name now refers to it. */
-    private static void requireNewNames(CollectionInfo omitted, Set<String> initialNames) {
-        for (String name : omitted.definition().names()) {
-            if (initialNames.contains(name)) {
-                throw new GrapeException(
-                        ErrorCode.TIMED_OUT,
-                        "'" + name + "' refers to a collection that was not copied in " + MAX_CATALOG_ROUNDS
-                                + " passes; pause the jobs that replace collections, and create the backup again");
-            }
+            return List.copyOf(entries);
         }
     }
 
-    private List<CollectionInfo> listCollections() {
-        return client.listCollections().stream()
+    private List<Manifest.Entry> copyUnpinned() {
+        storedChunks = repository.chunkSizes();
+        return new UnpinnedCopy(
+                        () -> withoutStaging(retries.get(client::listCollections)),
+                        collection -> copy(collection, client.bulk().rows(collection)))
+                .run();
+    }
+
+    private static List<CollectionInfo> withoutStaging(List<CollectionInfo> collections) {
+        return collections.stream()
                 .filter(collection -> !Restorer.isStagingName(collection.name()))
                 .toList();
     }
 
-    /** A parent without a UID may come from another cluster. That is safe, because only digests decide what is shared. */
-    private static List<Manifest.Range> rangesOf(List<Manifest.Entry> parent, CollectionInfo collection) {
-        return parent.stream()
-                .filter(entry -> entry.definition().id() == collection.id())
-                .map(Manifest.Entry::ranges)
-                .findAny()
-                .orElse(List.of());
-    }
-
-    private List<Manifest.Range> copy(RowTransfer source, List<Manifest.Range> previous, LongConsumer progress) {
+    private List<Manifest.Range> copy(CollectionInfo collection, RowTransfer source) {
+        List<Manifest.Range> previous = storedRanges.getOrDefault(collection.id(), List.of());
+        LongConsumer progress = points -> listener.onProgress(collection.name(), points, collection.points());
         try (RangeTasks ranges = new RangeTasks(BackupRepository.CONCURRENT_CHUNKS, progress)) {
             PointId from = RowTransfer.UNBOUNDED;
             if (previous.isEmpty()) {
@@ -196,15 +179,19 @@ final class BackupWriter {
     private void copyPages(RowTransfer source, PointId from, PointId until, RangeTasks ranges) {
         PointId next = from;
         do {
-            RowTransfer.Page page = source.read(next, until, chunkBytes);
+            RowTransfer.Page page = read(source, next, until, chunkBytes);
             ranges.submit(() -> store(page, List.of()));
             next = page.until();
         } while (!next.equals(until));
     }
 
+    private RowTransfer.Page read(RowTransfer source, PointId from, PointId until, int pageBytes) {
+        return retries.get(() -> source.read(from, until, pageBytes));
+    }
+
     /** Keeps or patches a range. Returns false if a chunk is damaged, or it has doubled in size and must be split. */
     private boolean tryReuse(RowTransfer source, PointId from, Manifest.Range old, RangeTasks ranges) {
-        Optional<RowTransfer.Digest> digest = source.digest(from, old.until(), 2 * chunkBytes);
+        Optional<RowTransfer.Digest> digest = retries.get(() -> source.digest(from, old.until(), 2 * chunkBytes));
         if (digest.isEmpty() || !old.chunks().stream().allMatch(chunk -> repository.isIntact(chunk, storedChunks))) {
             return false;
         }
@@ -212,7 +199,7 @@ final class BackupWriter {
             ranges.submit(() -> old);
             return true;
         }
-        RowTransfer.Page page = source.read(from, old.until(), 2 * chunkBytes);
+        RowTransfer.Page page = read(source, from, old.until(), 2 * chunkBytes);
         if (!page.until().equals(old.until())) {
             return false;
         }

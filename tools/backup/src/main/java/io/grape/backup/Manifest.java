@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the backup's id, which sorts by the time of its start
  * @param clusterUid the cluster that was backed up, or {@link BackupInfo#UNKNOWN_CLUSTER}
- * @param collections the collections that existed when it finished
+ * @param isOneInstant see {@link BackupInfo#isOneInstant}
+ * @param collections its collections
  */
-record Manifest(String id, String clusterUid, List<Entry> collections) {
+record Manifest(String id, String clusterUid, boolean isOneInstant, List<Entry> collections) {
     /**
      * One collection.
      *
@@ -93,7 +94,7 @@ record Manifest(String id, String clusterUid, List<Entry> collections) {
     BackupInfo info() {
         Map<String, Long> points = new LinkedHashMap<>();
         collections.forEach(entry -> points.put(entry.definition().name(), entry.points()));
-        return new BackupInfo(id, clusterUid, Collections.unmodifiableMap(points), bytes(), addedBytes());
+        return new BackupInfo(id, clusterUid, Collections.unmodifiableMap(points), bytes(), addedBytes(), isOneInstant);
     }
 
     Stream<Range> ranges() {

@@ -31,7 +31,8 @@ final class ManifestCodec {
     static byte[] encode(Manifest manifest) {
         String json = Trees.toJson(
                         Trees.object("collections", Trees.array(manifest.collections(), ManifestCodec::encodeEntry))
-                                .put("cluster", manifest.clusterUid()))
+                                .put("cluster", manifest.clusterUid())
+                                .put("oneInstant", manifest.isOneInstant()))
                 + "\n";
         return ("grape-backup " + VERSION + " " + hexChecksum(json) + "\n" + json).getBytes(StandardCharsets.UTF_8);
     }
@@ -52,6 +53,7 @@ final class ManifestCodec {
         return new Manifest(
                 id,
                 json.get("cluster").or(BackupInfo.UNKNOWN_CLUSTER, Input::string),
+                json.get("oneInstant").or(false, Input::bool),
                 json.get("collections").list(ManifestCodec::entry));
     }
 

@@ -78,7 +78,7 @@ public final class Restore {
      * @throws GrapeException with {@code COLLECTION_EXISTS} if a name is in use, or if the cluster or the storage fails
      */
     public BackupInfo run(GrapeClient client) {
-        new Restorer(client, repository, mayOverwrite, listener).restore(selected);
-        return new Manifest(manifest.id(), manifest.clusterUid(), selected).info();
+        new Restorer(client, repository, mayOverwrite, listener, Retries.DEFAULT).restore(selected);
+        return new Manifest(manifest.id(), manifest.clusterUid(), manifest.isOneInstant(), selected).info();
     }
 }

@@ -1,6 +1,7 @@
 package io.grape.backup;
 
 import io.grape.client.GrapeClient;
+import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -17,7 +18,8 @@ import java.util.TreeSet;
 
 /**
  * Restores collections into a running cluster. They are loaded under staging names and renamed once all are complete.
- * The collections that they replace are dropped last, so an interruption destroys nothing. Not thread-safe.
+ * The collections that they replace are dropped last, so an interruption destroys nothing. Each step is idempotent,
+ * so it is repeated if its outcome is unknown. Not thread-safe.
  */
 final class Restorer {
     private static final String STAGING_PREFIX = "_restoring-";
@@ -30,13 +32,15 @@ final class Restorer {
     private final BackupRepository repository;
     private final boolean mayOverwrite;
     private final BackupListener listener;
+    private final Retries retries;
 
     /** @param mayOverwrite whether to replace existing collections and move existing aliases */
-    Restorer(GrapeClient client, BackupRepository repository, boolean mayOverwrite, BackupListener listener) {
+    Restorer(GrapeClient client, BackupRepository repository, boolean mayOverwrite, BackupListener listener, Retries retries) {
         this.client = client;
         this.repository = repository;
         this.mayOverwrite = mayOverwrite;
         this.listener = listener;
+        this.retries = retries;
     }
 
     static boolean isStagingName(String name) {
@@ -53,10 +57,7 @@ final class Restorer {
         List<CollectionInfo> staged = new ArrayList<>();
         try {
             for (Manifest.Entry entry : entries) {
-                // The name is predictable, so that a repeated restore removes what an interrupted one left.
-                String name = STAGING_PREFIX + hashOfName(entry);
-                client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
-                staged.add(client.createNewCollection(name, entry.definition().schema()));
+                staged.add(retries.get(() -> createStaging(entry)));
                 checkIndexes(entry, staged.getLast());
                 load(entry, staged.getLast());
             }
@@ -80,6 +81,19 @@ final class Restorer {
         }
     }
 
+    /** The name is predictable, so that a repeated restore removes what an interrupted one left. */
+    private CollectionInfo createStaging(Manifest.Entry entry) {
+        String name = STAGING_PREFIX + hashOfName(entry);
+        client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
+        return client.createNewCollection(name, entry.definition().schema());
+    }
+
+    private void dropIfPresent(CollectionInfo collection) {
+        client.findCollection(collection.name())
+                .filter(current -> current.id() == collection.id())
+                .ifPresent(current -> client.dropCollection(current.name()));
+    }
+
     /** During an upgrade, a cluster gives new text indexes the analysis of the older release. */
     private static void checkIndexes(Manifest.Entry entry, CollectionInfo created) {
         if (!created.schema().indexes().equals(entry.definition().schema().indexes())) {
@@ -96,7 +110,7 @@ final class Restorer {
 
     private void checkNames(List<Manifest.Entry> entries) {
         Map<String, String> owners = new HashMap<>();
-        client.listCollections()
+        retries.get(client::listCollections)
                 .forEach(collection ->
                         collection.definition().names().forEach(name -> owners.put(name, collection.name())));
         for (Manifest.Entry entry : entries) {
@@ -123,10 +137,9 @@ final class Restorer {
         try (RangeTasks tasks = new RangeTasks(CONCURRENT_CHUNKS, points -> listener.onProgress(name, points, total))) {
             for (Manifest.Range range : entry.ranges()) {
                 tasks.submit(() -> {
-                    client.bulk()
-                            .rows(target)
-                            .write(Rows.renumberColumns(
-                                    repository.read(range), entry.definition().schema(), target.schema()));
+                    List<EncodedRow> rows = Rows.renumberColumns(
+                            repository.read(range), entry.definition().schema(), target.schema());
+                    retries.run(() -> client.bulk().rows(target).write(rows));
                     return range;
                 });
             }
@@ -136,11 +149,7 @@ final class Restorer {
 
     private void discard(List<CollectionInfo> staged, RuntimeException cause) {
         try {
-            for (CollectionInfo collection : staged) {
-                client.findCollection(collection.name())
-                        .filter(current -> current.id() == collection.id())
-                        .ifPresent(current -> client.dropCollection(current.name()));
-            }
+            staged.forEach(this::dropIfPresent);
         } catch (GrapeException failure) {
             throw new GrapeException(
                     cause instanceof GrapeException rejection ? rejection.code() : failure.code(),
@@ -152,7 +161,7 @@ final class Restorer {
 
     private void checkCount(Manifest.Entry entry, CollectionInfo staged) {
         String name = entry.definition().name();
-        long points = client.on(staged).count(Filter.all()).points();
+        long points = retries.get(() -> client.on(staged).count(Filter.all())).points();
         if (points != entry.points()) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
@@ -162,7 +171,7 @@ final class Restorer {
     }
 
     private void publish(List<Manifest.Entry> entries, List<CollectionInfo> staged) {
-        List<CollectionInfo> existing = mayOverwrite ? client.listCollections() : List.of();
+        List<CollectionInfo> existing = mayOverwrite ? retries.get(client::listCollections) : List.of();
         Set<String> restoredNames = new HashSet<>();
         entries.forEach(entry -> restoredNames.addAll(entry.definition().names()));
         List<CollectionInfo> replaced = new ArrayList<>();
@@ -173,19 +182,20 @@ final class Restorer {
             for (CollectionInfo old : existing) {
                 // A collection with the prefix was renamed by an earlier restore that was interrupted.
                 if (old.name().equals(name) || (old.name().startsWith(prefix) && !restoredNames.contains(old.name()))) {
-                    replaced.add(client.on(old).rename(prefix + old.id()));
+                    replaced.add(retries.get(() -> client.on(old).rename(prefix + old.id())));
                     old.aliases().stream()
                             .filter(alias -> !restoredNames.contains(alias))
                             .forEach(aliases::add);
                 }
             }
-            client.on(staged.get(i)).rename(name);
+            CollectionInfo restored = staged.get(i);
+            retries.run(() -> client.on(restored).rename(name));
             if (!aliases.isEmpty()) {
-                client.updateAliases(aliases.stream()
+                retries.run(() -> client.updateAliases(aliases.stream()
                         .map(alias -> AliasAction.create(alias, name))
-                        .toList());
+                        .toList()));
             }
         }
-        replaced.forEach(old -> client.dropCollection(old.name()));
+        replaced.forEach(old -> retries.run(() -> dropIfPresent(old)));
     }
 }

@@ -55,6 +55,11 @@ public final class CatalogClient {
         return fetch("").collections();
     }
 
+    /** Like {@link #list}, but waits until every group has that catalog. */
+    public List<CollectionInfo> listPropagated() {
+        return awaitPropagation("").collections();
+    }
+
     public Optional<CollectionInfo> find(String name) {
         return awaitPropagation(name).collections().stream()
                 .filter(info -> info.definition().names().contains(name))

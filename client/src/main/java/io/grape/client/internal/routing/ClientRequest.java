@@ -14,11 +14,13 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeEncoder;
+import io.grape.codecs.sbe.ChangePinEncoder;
 import io.grape.codecs.sbe.ChangePlacementEncoder;
 import io.grape.codecs.sbe.CompactCollectionEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.DropCollectionEncoder;
+import io.grape.codecs.sbe.ExportPinnedRowsEncoder;
 import io.grape.codecs.sbe.ExportRowsEncoder;
 import io.grape.codecs.sbe.GetEncoder;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
@@ -31,6 +33,7 @@ import io.grape.codecs.sbe.NamedDeleteEncoder;
 import io.grape.codecs.sbe.NamedGetEncoder;
 import io.grape.codecs.sbe.NamedSearchEncoder;
 import io.grape.codecs.sbe.NamedUpsertEncoder;
+import io.grape.codecs.sbe.PinAction;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
@@ -248,13 +251,28 @@ public final class ClientRequest {
         return finishEncoding(encoder.limit()).toGroup(from.groupId()).toNode(RequestSlot.ANY_NODE);
     }
 
-    public ClientRequest exportRows(
-            CollectionInfo collection, PointId from, PointId until, int pageBytes, boolean withRows) {
+    public ClientRequest exportRows(CollectionInfo collection, ExportRange range) {
         var encoder = new ExportRowsEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.from().high(from.high()).low(from.low());
-        encoder.until().high(until.high()).low(until.low());
-        encoder.pageBytes(pageBytes).withRows(flag(withRows));
+        encoder.from().high(range.from().high()).low(range.from().low());
+        encoder.until().high(range.until().high()).low(range.until().low());
+        encoder.pageBytes(range.pageBytes()).withRows(flag(range.withRows()));
         return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    /** @param omittedShards bitmap of the pinned shards to leave out */
+    public ClientRequest exportPinnedRows(
+            CollectionInfo collection, ExportRange range, long pinId, long pinIndex, byte[] omittedShards) {
+        var encoder = new ExportPinnedRowsEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.from().high(range.from().high()).low(range.from().low());
+        encoder.until().high(range.until().high()).low(range.until().low());
+        encoder.pageBytes(range.pageBytes()).withRows(flag(range.withRows()));
+        encoder.pinId(pinId).pinIndex(pinIndex).putOmittedShards(omittedShards, 0, omittedShards.length);
+        return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    public ClientRequest changePin(long pinId, PinAction action) {
+        var encoder = new ChangePinEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return finishEncoding(encoder.pinId(pinId).action(action).limit());
     }
 
     public ClientRequest importRows(CollectionInfo collection, List<EncodedRow> rows) {

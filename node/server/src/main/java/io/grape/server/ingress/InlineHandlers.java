@@ -25,11 +25,13 @@ final class InlineHandlers {
      */
     static HandlerRegistry<InlineHandler> create(
             InlineHandler toPipeline,
+            InlineHandler pins,
             RequestDispatcher.AdminHandlers controllers,
             ShardRouter router,
             ReplyPublisher replies) {
         return HandlerRegistry.<InlineHandler>builder(Operation.Kind.INLINE)
                 .add(Operation.READ_CHANGES, toPipeline)
+                .add(Operation.CHANGE_PIN, pins)
                 .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), router, replies))
                 .add(Operation.REBALANCE, rebalance(controllers.rebalance(), replies))
                 .add(

@@ -71,6 +71,7 @@ final class RequestDispatcher {
     private final UnsafeBuffer writableFrame = new UnsafeBuffer();
 
     private final RoutingMetrics routingMetrics = new RoutingMetrics();
+    private long requestNs;
     private volatile long unknownSessions;
     private final AtomicLong reads = new AtomicLong();
 
@@ -105,10 +106,14 @@ final class RequestDispatcher {
                 context.admission(),
                 (update, group) -> updateValidator.validate(
                         update, group.data(), groups.dataGroups().size()),
-                this::offerProposal,
+                this::offerWrite,
                 replies);
         this.inlineHandlers = InlineHandlers.create(
-                (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0), adminHandlers, groups.router(), replies);
+                (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
+                new PinHandler(this::offerProposal, () -> requestNs),
+                adminHandlers,
+                groups.router(),
+                replies);
     }
 
     /** Handles a frame that has passed structural validation. */
@@ -219,6 +224,7 @@ final class RequestDispatcher {
     private void onRequest(int templateId, long sessionId, DirectBuffer message, int offset, int length, long nowNs) {
         long correlationId = message.getLong(
                 offset + MessageHeaderDecoder.ENCODED_LENGTH + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        requestNs = nowNs;
         requestMetrics.onRequest(templateId, sessionId, correlationId, length, nowNs);
         if (!request.tryWrap(message, offset, length)) {
             ErrorCode code =
@@ -358,6 +364,9 @@ final class RequestDispatcher {
 
     @HotPath
     private ErrorCode proposeWrite(HostedGroup group) {
+        if (group.state().writeHold().isActive()) {
+            return request.reject(ErrorCode.BACK_PRESSURE, "a backup is pinning the group's state; retry shortly");
+        }
         ErrorCode code = writeValidator.validate(request, group.state());
         if (code == ErrorCode.UNKNOWN_COLLECTION && groups.isCollectionPropagating(group, request.collectionId())) {
             return ErrorCode.BACK_PRESSURE;
@@ -366,6 +375,12 @@ final class RequestDispatcher {
             return code;
         }
         return admission.offer(request, group) ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+    }
+
+    /** A hold may have begun while the write was in the admission queue. */
+    @HotPath
+    private boolean offerWrite(RequestView write, HostedGroup group) {
+        return !group.state().writeHold().isActive() && offerProposal(write, group);
     }
 
     @HotPath

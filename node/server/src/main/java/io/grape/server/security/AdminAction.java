@@ -6,11 +6,13 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
+import io.grape.codecs.sbe.ChangePinDecoder;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
 import io.grape.codecs.sbe.CompactCollectionDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.JoinClusterDecoder;
 import io.grape.codecs.sbe.MoveShardDecoder;
+import io.grape.codecs.sbe.PinAction;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebuildCollectionDecoder;
@@ -34,6 +36,8 @@ public record AdminAction(long correlationId, Operation operation, String target
     public static boolean covers(Operation operation) {
         return operation.role() == Role.ADMIN
                 || operation == Operation.EXPORT_ROWS
+                || operation == Operation.EXPORT_PINNED_ROWS
+                || operation == Operation.CHANGE_PIN
                 || operation == Operation.IMPORT_ROWS;
     }
 
@@ -65,6 +69,10 @@ public record AdminAction(long correlationId, Operation operation, String target
                 collection(request, catalog) + ", run "
                         + Long.toHexString(
                                 request.decode(new RebuildCollectionDecoder()).requestId());
+            case CHANGE_PIN -> {
+                ChangePinDecoder change = request.decode(new ChangePinDecoder());
+                yield change.action() == PinAction.HOLD ? "hold " + Long.toHexString(change.pinId()) : null;
+            }
             case JOIN_CLUSTER -> request.decode(new JoinClusterDecoder()).endpoint();
             case CHANGE_NODE -> {
                 ChangeNodeDecoder change = request.decode(new ChangeNodeDecoder());

@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.PinReplyEncoder;
 import io.grape.codecs.sbe.UpdateReplyEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.platform.HotPath;
@@ -18,6 +19,7 @@ import io.grape.store.request.ResponseSender;
 import io.grape.store.request.UpdateCounts;
 import io.grape.transport.SendOutcome;
 import java.nio.ByteOrder;
+import java.util.BitSet;
 import java.util.function.LongSupplier;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -103,6 +105,21 @@ public final class ReplyPublisher implements ResponseSender {
                 .replaced(replaced)
                 .duplicate(duplicate ? BooleanType.TRUE : BooleanType.FALSE);
         offerResult(sessionId, buffer, MessageHeaderEncoder.ENCODED_LENGTH + writeReply.encodedLength());
+    }
+
+    @Override
+    public void pinned(
+            long sessionId, long correlationId, long index, long catalogRevision, BitSet shards, boolean isConfirmed) {
+        byte[] bitmap = shards.toByteArray();
+        PinReplyEncoder reply = new PinReplyEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .sessionId(sessionId)
+                .correlationId(correlationId)
+                .pinIndex(index)
+                .catalogRevision(catalogRevision)
+                .isConfirmed(isConfirmed ? BooleanType.TRUE : BooleanType.FALSE)
+                .putShards(bitmap, 0, bitmap.length);
+        offerResult(sessionId, buffer, reply.limit());
     }
 
     @Override

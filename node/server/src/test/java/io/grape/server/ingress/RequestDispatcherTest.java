@@ -202,7 +202,7 @@ class RequestDispatcherTest {
                 .isThrownBy(() -> new QueryWorker(
                         pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));
         assertThatNoException()
-                .isThrownBy(() -> InlineHandlers.create((_, _) -> ErrorCode.OK, NO_ADMIN, router, replies));
+                .isThrownBy(() -> InlineHandlers.create((_, _) -> ErrorCode.OK, (_, _) -> ErrorCode.OK, NO_ADMIN, router, replies));
     }
 
     @Test

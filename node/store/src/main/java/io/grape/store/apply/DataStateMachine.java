@@ -3,6 +3,7 @@ package io.grape.store.apply;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.platform.HotPath;
+import io.grape.store.backup.PinnedState;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
@@ -18,6 +19,7 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.StoreFactory;
 import io.grape.store.trace.RequestTrace;
 import io.grape.store.trace.RequestTracer;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -130,6 +132,13 @@ public final class DataStateMachine extends StateMachine {
         IntStream.range(0, shards.shardCount()).forEach(shard -> versions.record(shard, index));
         stores().load(catalog, storesById);
         shards.onLoaded();
+    }
+
+    @Override
+    protected PinnedState.Version backupVersion(long writeIndex) {
+        BitSet readable = new BitSet();
+        IntStream.range(0, shards.shardCount()).filter(shards::owns).forEach(readable::set);
+        return new PinnedState.Version(writeIndex, catalogRevision(), shards.ownershipVersion(), readable);
     }
 
     @Override

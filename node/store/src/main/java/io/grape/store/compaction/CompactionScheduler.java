@@ -288,7 +288,10 @@ public final class CompactionScheduler {
         machine.stores().replace(collection, job.target());
         activeJob = null;
         targetDirectory = null;
-        replaced.add(job.source().points().directory());
+        // A forced compaction waits for these files to be deleted, but must not wait for a backup.
+        if (!machine.stores().pins().isPinned(collection)) {
+            replaced.add(job.source().points().directory());
+        }
         policy.onCompacted(nowNs);
         LOG.info(
                 "Compaction finished: collection={} rows={} remappedNodes={} durationMs={}",

@@ -1,26 +1,36 @@
 package io.grape.store.query;
 
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ExportPinnedRowsDecoder;
 import io.grape.codecs.sbe.ExportRowsDecoder;
 import io.grape.codecs.sbe.ExportedRowsEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.QueryReplyEncoder;
 import io.grape.model.Checks;
 import io.grape.model.PointId;
+import io.grape.shards.ShardCoverage;
+import io.grape.store.backup.BackupPins;
+import io.grape.store.backup.PinnedState;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
 import io.grape.store.stage.StageExecutor;
 import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;
+import java.util.BitSet;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Returns the stored rows of a range of ids, or only their digest. Keeps no state between requests. */
+/** Returns the stored rows of a range of ids, or only their digest, from the latest or a pinned state. */
 final class ExportHandler implements ReadHandler {
     private static final int MAX_PAGE_BYTES = 16 << 20;
 
@@ -47,6 +57,9 @@ final class ExportHandler implements ReadHandler {
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         Checks.range("pageBytes", request.decode(export).pageBytes(), 1, MAX_PAGE_BYTES);
+        if (request.operation() == Operation.EXPORT_PINNED_ROWS) {
+            return exportPinned(request, group, meter);
+        }
         // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
         ownership.begin(group);
         Collection collection = group.data().catalog().byId(request.collectionId());
@@ -60,7 +73,7 @@ final class ExportHandler implements ReadHandler {
             if (code == ErrorCode.OK) {
                 PointId from = new PointId(export.from().high(), export.from().low());
                 RowCursor rows = ownership.visibleRows(collection, view, meter).ascendingIdsWithKeyRecords(from);
-                reply(group.groupId(), index, view, rows, meter);
+                reply(group.groupId(), index, ownership.coverage(), view, rows, meter);
             }
             return code;
         } finally {
@@ -70,9 +83,64 @@ final class ExportHandler implements ReadHandler {
         }
     }
 
-    private void reply(int groupId, long index, StoreView view, RowCursor rows, ReadMeter meter) {
+    private ErrorCode exportPinned(RequestView request, HostedGroup group, ReadMeter meter) {
+        // A scope is checked against current names, which a pinned collection need not have.
+        if (replies.principal(request.sessionId()).isScoped()) {
+            return ErrorCode.FORBIDDEN;
+        }
+        ExportPinnedRowsDecoder message = request.decode(new ExportPinnedRowsDecoder());
+        PinnedState state = group.state().stores().pins().find(message.pinId(), message.pinIndex());
+        if (state == null) {
+            throw BackupPins.lost();
+        }
+        PinnedState.Store pinned = state.stores().get(request.collectionId());
+        if (pinned == null) {
+            return Rejections.unknownCollection(request);
+        }
+        byte[] omitted = new byte[message.omittedShardsLength()];
+        message.getOmittedShards(omitted, 0, omitted.length);
+        BitSet shards = new BitSet();
+        shards.or(state.version().shards());
+        shards.andNot(BitSet.valueOf(omitted));
+        var coverage = new ShardCoverage(
+                shards.cardinality(),
+                shards.stream().mapToLong(ShardCoverage::hashOf).sum());
+        try (StoreView view = pinned.store().newView()) {
+            pinned.begin().accept(view);
+            RowCursor rows = rowsOf(shards, group.data().shards(), view, meter);
+            reply(group.groupId(), state.index(), coverage, view, rows, meter);
+            meter.trace().addRowsRead(view.rowsRead());
+            return ErrorCode.OK;
+        } catch (VectorsException failure) {
+            throw failure.reason() == Reason.STORE_CLOSED ? BackupPins.lost() : failure;
+        } finally {
+            reservation.release();
+        }
+    }
+
+    /** Skips the rows of other shards, such as those that the group was receiving or deleting. */
+    private RowCursor rowsOf(BitSet shards, OwnedShards router, StoreView view, ReadMeter meter) {
+        RowCursor all = view.ascendingIds(export.from().high(), export.from().low(), meter);
+        return () -> {
+            int row = all.next();
+            while (row != StoreView.NO_ROW
+                    && !isPastEnd(new PointId(view.idHigh(row), view.idLow(row)))
+                    && !shards.get(router.shardOf(export.collectionId(), view.idHigh(row), view.idLow(row)))) {
+                row = all.next();
+            }
+            return row;
+        };
+    }
+
+    private boolean isPastEnd(PointId id) {
+        PointId until = new PointId(export.until().high(), export.until().low());
+        return !until.equals(NO_END) && id.compareTo(until) >= 0;
+    }
+
+    private void reply(
+            int groupId, long index, ShardCoverage coverage, StoreView view, RowCursor rows, ReadMeter meter) {
         long ownedBytes = (long) export.pageBytes()
-                * ownership.coverage().count()
+                * coverage.count()
                 / context.groups().router().table().shardCount();
         int maxBytes = (int) Math.max(ownedBytes, Math.ceilDiv(export.pageBytes(), MIN_SHARE_DIVISOR));
         int capacity = HEADROOM_BYTES + (export.withRows() == BooleanType.TRUE ? maxBytes : 0);
@@ -85,8 +153,8 @@ final class ExportHandler implements ReadHandler {
                 .correlationId(export.correlationId())
                 .groupId(groupId)
                 .index(index)
-                .shardCount(ownership.coverage().count())
-                .shardsHash(ownership.coverage().hash())
+                .shardCount(coverage.count())
+                .shardsHash(coverage.hash())
                 .putSealedShards(new byte[0], 0, 0);
         int body = reply.limit() + QueryReplyEncoder.bodyHeaderLength();
         int end = putRows(
@@ -104,7 +172,6 @@ final class ExportHandler implements ReadHandler {
 
     /** Adds rows until they reach {@code maxBytes}, and returns the end of the message. */
     private int putRows(ExportedRowsEncoder page, StoreView view, RowCursor cursor, int maxBytes, ReadMeter meter) {
-        PointId until = new PointId(export.until().high(), export.until().low());
         int start = page.limit() + ExportedRowsEncoder.rowsHeaderLength();
         int end = start;
         int bytes = 0;
@@ -113,7 +180,7 @@ final class ExportHandler implements ReadHandler {
         Row row = new Row();
         for (int number = cursor.next(); number != StoreView.NO_ROW; number = cursor.next()) {
             PointId id = new PointId(view.idHigh(number), view.idLow(number));
-            if (!until.equals(NO_END) && id.compareTo(until) >= 0) {
+            if (isPastEnd(id)) {
                 break;
             }
             if (bytes >= maxBytes) {

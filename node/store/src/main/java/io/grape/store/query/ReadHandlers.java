@@ -10,6 +10,7 @@ final class ReadHandlers {
 
     /** Creates the handlers for one query thread. */
     static HandlerRegistry<ReadHandler> create(QueryContext context, ResponseSender replies) {
+        ExportHandler export = new ExportHandler(context, replies);
         GetHandler get = new GetHandler(context, replies);
         SearchHandler search = new SearchHandler(context, replies);
         return HandlerRegistry.<ReadHandler>builder(Operation.Kind.READ)
@@ -19,7 +20,8 @@ final class ReadHandlers {
                 .add(Operation.NAMED_SEARCH, search)
                 .add(Operation.SEARCH_BATCH, new SearchBatchHandler(context, replies))
                 .add(Operation.QUERY, new QueryHandler(context, replies))
-                .add(Operation.EXPORT_ROWS, new ExportHandler(context, replies))
+                .add(Operation.EXPORT_ROWS, export)
+                .add(Operation.EXPORT_PINNED_ROWS, export)
                 .add(Operation.LIST_COLLECTIONS, new ListCollectionsHandler(replies))
                 .add(Operation.COMPACT_COLLECTION, new CompactHandler(replies))
                 .add(Operation.REBUILD_COLLECTION, new CompactHandler(replies))

@@ -1,18 +1,25 @@
 package io.grape.store.replica;
 
+import io.grape.store.backup.BackupPins;
 import io.grape.store.checkpoint.CheckpointScheduler;
 import io.grape.store.checkpoint.DamageTracker;
 import io.grape.store.compaction.CompactionScheduler;
 import io.grape.store.compaction.RetiredStores;
+import org.agrona.concurrent.NanoClock;
 
-/** Coordinates a replica's compactions and checkpoints. Call on the apply thread, between entries. */
+/** Coordinates a replica's compactions, checkpoints and pins. Call on the apply thread, between entries. */
 record StoreMaintenance(
         CheckpointScheduler checkpoints,
         CompactionScheduler compactions,
         RetiredStores retiredStores,
-        DamageTracker damage) {
+        DamageTracker damage,
+        BackupPins pins,
+        NanoClock clock) {
     /** Does a bounded amount of work. */
     int doWork(long appliedIndex) {
+        if (!pins.isEmpty()) {
+            pins.expire(clock.nanoTime());
+        }
         boolean haveFilesChanged = retiredStores.poll() > 0;
         haveFilesChanged |= compactions.takeCheckpointRequest();
         haveFilesChanged |= damage.takeCheckpointRequest();
@@ -30,6 +37,7 @@ record StoreMaintenance(
     }
 
     void beginShutdown() {
+        pins.clear();
         checkpoints.beginShutdown();
         compactions.abort();
     }

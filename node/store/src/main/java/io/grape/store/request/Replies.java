@@ -3,6 +3,7 @@ package io.grape.store.request;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import java.util.BitSet;
 
 /**
  * Receives write outcomes from the state machine. Called on every replica's apply thread, but only the node that
@@ -26,6 +27,12 @@ public interface Replies {
     /** Like {@link #written}, for an {@code Update}. */
     default void updated(long sessionId, long correlationId, long index, UpdateCounts counts, boolean duplicate) {
         written(sessionId, correlationId, index, counts.changed(), duplicate);
+    }
+
+    /** Reports the state of a backup's pin, with the fields of {@code PinReply}. */
+    default void pinned(
+            long sessionId, long correlationId, long index, long catalogRevision, BitSet shards, boolean isConfirmed) {
+        written(sessionId, correlationId, index, isConfirmed ? 1 : 0, false);
     }
 
     /** Reports that a committed write was rejected. Override to use the message. */

@@ -2,6 +2,7 @@ package io.grape.store.state;
 
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.platform.HotPath;
+import io.grape.store.backup.BackupPins;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
@@ -35,6 +36,7 @@ public final class ReplicaStores {
     private volatile Catalog<Collection> collections = Catalog.empty();
     private volatile StoreDamage.Policy damagePolicy = StoreDamage.Policy.NEVER;
     private StoreDisposal disposal = StoreDisposal.IMMEDIATE;
+    private final BackupPins pins = new BackupPins(store -> disposal.discard(store));
 
     /** Creates an empty set that gets its stores from a factory. */
     public ReplicaStores(StoreFactory factory, BooleanSupplier isExporting) {
@@ -65,6 +67,11 @@ public final class ReplicaStores {
     /** Returns whether damaged points are tolerated, because no peer could repair this replica. */
     public boolean toleratesDamage() {
         return damagePolicy.toleratesDamage();
+    }
+
+    /** Returns the states that backups have pinned in this replica. */
+    public BackupPins pins() {
+        return pins;
     }
 
     /** Returns the forced compactions of this replica, which are not replicated. */
@@ -131,6 +138,7 @@ public final class ReplicaStores {
 
     /** Replaces all collections with those of a checkpoint or snapshot, and discards their previous stores. */
     public void load(CatalogEntry saved, IntFunction<CollectionStore> storesById) {
+        pins.clear();
         publish(
                 collections.apply(saved, definition -> new Collection(definition, storesById.apply(definition.id()))),
                 collections.all());
@@ -153,6 +161,6 @@ public final class ReplicaStores {
             collection.store().payloadIndex().define(collection.schema());
         }
         collections = next;
-        discarded.forEach(collection -> disposal.discard(collection.store()));
+        discarded.forEach(pins::discard);
     }
 }

@@ -6,6 +6,7 @@ import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ActivateFeatureVersionDecoder;
+import io.grape.codecs.sbe.ChangePinDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -14,6 +15,8 @@ import io.grape.codecs.sbe.SetLimitsDecoder;
 import io.grape.codecs.sbe.TimeAdvanceDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.EntryApplier;
+import io.grape.store.backup.PinnedState;
+import io.grape.store.backup.WriteHold;
 import io.grape.store.capacity.PendingWrites;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
@@ -24,6 +27,7 @@ import io.grape.store.request.Replies;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.Quarantine;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
@@ -42,6 +46,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private final WriteDeduplicator deduplicator;
     private final ReplicaStores stores;
+    private final Replies replies;
+    private final WriteHold writeHold = new WriteHold();
     private final Quarantine quarantine = new Quarantine();
     private final PendingWrites pendingWrites = new PendingWrites();
     private final RequestView request = new RequestView();
@@ -62,10 +68,12 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private @Nullable EntryTask task;
     private long index;
     private long timeAdvances;
+    private long lastWriteIndex;
 
     /** Creates the state before the first entry. {@code replies} receives the outcome of each write. */
     protected StateMachine(ReplicaStores stores, Replies replies, StateLimits limits) {
         this.stores = stores;
+        this.replies = replies;
         this.deduplicator = new WriteDeduplicator(new DeduplicationTable(limits.maxClients()), replies);
         this.limits = limits;
     }
@@ -94,6 +102,11 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Returns a hash of the catalog and the subclass's state. It must be the same in every release. Thread-safe. */
     protected abstract long groupHash();
+
+    /** Returns the version of the state that a backup would copy. A group that owns shards must add them. */
+    protected PinnedState.Version backupVersion(long writeIndex) {
+        return new PinnedState.Version(writeIndex, catalogRevision(), 0, new BitSet());
+    }
 
     /** Returns the client sessions. */
     protected final WriteDeduplicator deduplicator() {
@@ -126,6 +139,12 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     @HotPath
     public PendingWrites pendingWrites() {
         return pendingWrites;
+    }
+
+    /** Returns the holds that this replica has proposed as leader, which are not replicated. Ingress thread only. */
+    @HotPath
+    public WriteHold writeHold() {
+        return writeHold;
     }
 
     /** Returns the limits as of the last applied entry. Thread-safe. */
@@ -231,6 +250,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
 
     @HotPath
     private void applyWrite() {
+        lastWriteIndex = index;
         if (handlers().isSliced(request.operation())) {
             sampleAt(version, sampleBeforeEntry);
         }
@@ -269,7 +289,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         version++;
     }
 
-    /** Applies a command that a node proposed itself. Such commands have no client, deduplication or reply. */
+    /** Applies a command that is not a client write, and therefore needs no deduplication. */
     @HotPath
     private void applyInternalCommand(DirectBuffer payload, int offset, int length) {
         int templateId = header.wrap(payload, offset).templateId();
@@ -278,6 +298,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
             case SetCatalogDecoder.TEMPLATE_ID -> setCatalog(CatalogEntry.decode(payload, offset));
             case SetLimitsDecoder.TEMPLATE_ID -> setLimits(StateLimits.decode(payload, offset));
             case ActivateFeatureVersionDecoder.TEMPLATE_ID -> onActivate(payload, offset);
+            case ChangePinDecoder.TEMPLATE_ID -> onChangePin(payload, offset);
             default -> applyGroupCommand(templateId, payload, offset, length);
         }
     }
@@ -286,6 +307,11 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         return unsupported("entry " + index + " has fields of schema version "
                 + header.wrap(payload, offset).version() + ", but this node knows only version "
                 + MessageHeaderDecoder.SCHEMA_VERSION + "; run the same Grape release as the other members");
+    }
+
+    private void onChangePin(DirectBuffer payload, int offset) {
+        ChangePinDecoder change = new ChangePinDecoder().wrapAndApplyHeader(payload, offset, header);
+        stores.pins().apply(change, index, backupVersion(lastWriteIndex), stores.collections().all(), replies);
     }
 
     private void onActivate(DirectBuffer payload, int offset) {
@@ -382,6 +408,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     /** Closes the stores. The apply agent must have stopped. */
     @Override
     public void close() {
+        stores.pins().clear();
         stores.byId().values().forEach(CollectionStore::close);
     }
 }

@@ -12,6 +12,7 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Stores the points of one collection in one replica. Nodes use {@link MappedStore}; the simulator has an in-memory
@@ -108,6 +109,16 @@ public interface CollectionStore extends AutoCloseable {
 
     /** Returns an order-independent hash of the id, version, payload and vectors of all live points, for comparing replicas. */
     long stateHash();
+
+    /** Returns a thread-safe action that begins a {@link #newView} at the state that is published now. Apply thread only. */
+    default Consumer<StoreView> captureState() {
+        long sequence = writerView().sequence();
+        return view -> {
+            if (!view.begin().rewindTo(sequence)) {
+                throw new IllegalStateException("the store has lost sequence " + sequence);
+            }
+        };
+    }
 
     /** Creates a reader for use by one thread. */
     default PointReader newReader() {

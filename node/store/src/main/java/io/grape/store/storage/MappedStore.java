@@ -17,6 +17,7 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts a memory-mapped, graph-indexed {@link VectorCollection} to the {@link CollectionStore} interface. */
@@ -192,6 +193,11 @@ public final class MappedStore implements CollectionStore {
     @Override
     public PointReader newReader() {
         return new PointReader(store.newView(), () -> shardIndex);
+    }
+
+    @Override
+    public Consumer<StoreView> captureState() {
+        return store.captureState();
     }
 
     @Override

@@ -1,0 +1,179 @@
+package io.grape.client;
+
+import io.grape.client.RowTransfer.GroupPage;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.call.CatalogClient;
+import io.grape.client.internal.call.GroupPin;
+import io.grape.client.internal.routing.ClientRequest;
+import io.grape.client.internal.routing.ExportRange;
+import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.session.RequestSlot;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.PinAction;
+import io.grape.codecs.sbe.QueryReplyDecoder;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+
+/**
+ * All collections of a cluster at one instant, in their stored form; see ADR 26. Obtain an instance from
+ * {@link BulkClient#snapshot}.
+ *
+ * <p>Nodes keep the files of the snapshot until it is closed, or for a minute after this process ends. A read fails with
+ * {@code COMPACTED} if they have lost it, for example by restarting. Thread-safe; all methods block.
+ */
+public final class ClusterSnapshot implements AutoCloseable {
+    private static final long RENEWAL_INTERVAL_S = 10;
+    private static final long UNPIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final RequestRouter router;
+    private final long pinId = new SecureRandom().nextLong();
+    private final List<Integer> groups = new CopyOnWriteArrayList<>();
+    private final Map<Integer, GroupPin> pins = new TreeMap<>();
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("grape-snapshot").daemon().factory());
+    private Map<Integer, BitSet> omittedShards = Map.of();
+    private List<CollectionInfo> collections = List.of();
+
+    /** The rows of a shard key are in one group, so the other groups would send the same page until that key ends. */
+    private record CachedPage(ExportRange range, GroupPage page) {
+        boolean answers(ExportRange next) {
+            return range.withRows()
+                    && next.equals(new ExportRange(next.from(), range.until(), range.pageBytes(), true))
+                    && next.from().compareTo(range.from()) >= 0
+                    && (page.rows().isEmpty()
+                            || next.from().compareTo(page.rows().getFirst().id()) <= 0);
+        }
+    }
+
+    private ClusterSnapshot(RequestRouter router) {
+        this.router = router;
+    }
+
+    static ClusterSnapshot take(RequestRouter router) {
+        router.checkNotPollingThread();
+        ClusterSnapshot snapshot = new ClusterSnapshot(router);
+        try {
+            snapshot.pin();
+            return snapshot;
+        } catch (RuntimeException failure) {
+            snapshot.close();
+            throw failure;
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // If renewals keep failing, the next read reports it.
+    private void pin() {
+        hold(List.of(RequestRouter.METADATA_GROUP));
+        // This also shows that every group is available before any write of points has to wait.
+        collections = new CatalogClient(router).listPropagated();
+        hold(RequestRouter.dataGroups(router.table()).boxed().toList());
+        Map<Integer, GroupPin> released = awaitAll(send(router, groups, PinAction.RELEASE));
+        omittedShards = GroupPin.verify(pins, released, router.table().shardCount());
+        renewals.scheduleWithFixedDelay(
+                () -> send(router, groups, PinAction.RENEW), RENEWAL_INTERVAL_S, RENEWAL_INTERVAL_S, TimeUnit.SECONDS);
+    }
+
+    private void hold(List<Integer> groupIds) {
+        groups.addAll(groupIds);
+        pins.putAll(awaitAll(send(router, groupIds, PinAction.HOLD)));
+    }
+
+    private Map<Integer, CompletableFuture<GroupPin>> send(
+            RequestRouter sender, List<Integer> groupIds, PinAction action) {
+        Map<Integer, CompletableFuture<GroupPin>> replies = new TreeMap<>();
+        for (int groupId : groupIds) {
+            try {
+                ClientRequest request = toLeader(sender.request().changePin(pinId, action), groupId);
+                replies.put(groupId, sender.call(request, (buffer, offset, at) -> GroupPin.decode(buffer, offset)));
+            } catch (GrapeException failure) {
+                replies.put(groupId, CompletableFuture.failedFuture(failure));
+            }
+        }
+        return replies;
+    }
+
+    private ClientRequest toLeader(ClientRequest request, int groupId) {
+        if (groupId != RequestRouter.METADATA_GROUP
+                && RequestRouter.dataGroups(router.table()).noneMatch(id -> id == groupId)) {
+            throw new GrapeException(ErrorCode.COMPACTED, "group " + groupId + " was removed with its pinned state");
+        }
+        return request.toGroup(groupId).toNode(RequestSlot.LEADER);
+    }
+
+    private static <T> Map<Integer, T> awaitAll(Map<Integer, CompletableFuture<T>> replies) {
+        try {
+            Map<Integer, T> results = new TreeMap<>();
+            replies.forEach((groupId, reply) -> results.put(groupId, FutureReply.await(reply)));
+            return results;
+        } finally {
+            // A hold that is still being retried could otherwise arrive after the snapshot was closed.
+            replies.values().forEach(reply -> reply.cancel(false));
+        }
+    }
+
+    /** Returns the collections at the snapshot's instant. Their numbers of points are from shortly before it. */
+    public List<CollectionInfo> collections() {
+        return collections;
+    }
+
+    /** Returns a reader of one of the {@link #collections}, even if that has since been changed or dropped. */
+    public RowTransfer rows(CollectionInfo collection) {
+        Map<Integer, CachedPage> cache = new ConcurrentHashMap<>();
+        return new RowTransfer(router, collection, range -> export(collection, range, cache));
+    }
+
+    private List<GroupPage> export(CollectionInfo collection, ExportRange range, Map<Integer, CachedPage> cache) {
+        router.checkNotPollingThread();
+        Map<Integer, CompletableFuture<GroupPage>> replies = new TreeMap<>();
+        omittedShards.forEach((groupId, omitted) -> {
+            CachedPage cached = cache.get(groupId);
+            if (cached != null && cached.answers(range)) {
+                replies.put(groupId, CompletableFuture.completedFuture(cached.page()));
+            } else {
+                long index = Objects.requireNonNull(pins.get(groupId)).index();
+                ClientRequest request =
+                        router.request().exportPinnedRows(collection, range, pinId, index, omitted.toByteArray());
+                replies.put(
+                        groupId,
+                        router.call(toLeader(request, groupId), (buffer, offset, at) -> decodePage(buffer, offset)));
+            }
+        });
+        Map<Integer, GroupPage> pages = awaitAll(replies);
+        pages.forEach((groupId, page) -> cache.put(groupId, new CachedPage(range, page)));
+        return List.copyOf(pages.values());
+    }
+
+    private static GroupPage decodePage(DirectBuffer buffer, int offset) {
+        var reply = new QueryReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        reply.skipSealedShards();
+        byte[] body = new byte[reply.bodyLength()];
+        reply.getBody(body, 0, body.length);
+        return GroupPage.decode(ByteBuffer.wrap(body));
+    }
+
+    /** Releases the snapshot. Groups that cannot be reached release it by themselves, so this does not fail. */
+    @Override
+    public void close() {
+        router.checkNotPollingThread();
+        renewals.shutdownNow();
+        send(router.withTimeout(UNPIN_TIMEOUT_NS), groups, PinAction.UNPIN)
+                .values()
+                .forEach(reply -> reply.handle((pin, failure) -> true).join());
+        groups.clear();
+    }
+}

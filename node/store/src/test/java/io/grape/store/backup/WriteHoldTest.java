@@ -1,0 +1,36 @@
+package io.grape.store.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class WriteHoldTest {
+    private static final long MAX = WriteHold.MAX_PAUSE_NS;
+
+    private final WriteHold hold = new WriteHold();
+
+    @Test
+    void writesResumeAfterTheLastRelease() {
+        assertThat(hold.mayBegin(-5)).isTrue();
+        hold.begin(1, -5);
+        hold.begin(2, 0);
+        hold.release(1, 1);
+        hold.release(1, 2);
+        assertThat(hold.isActive()).isTrue();
+        hold.release(2, 5);
+        assertThat(hold.isActive()).isFalse();
+        assertThat(hold.mayBegin(24)).isFalse();
+        assertThat(hold.mayBegin(25)).isTrue();
+    }
+
+    @Test
+    void abandonedHoldsExpireAndCannotBeChained() {
+        hold.begin(1, 0);
+        assertThat(hold.mayBegin(MAX - 1)).isTrue();
+        hold.begin(2, MAX - 1);
+        hold.expire(MAX);
+        assertThat(hold.isActive()).isFalse();
+        assertThat(hold.mayBegin(3 * MAX - 1)).isFalse();
+        assertThat(hold.mayBegin(3 * MAX)).isTrue();
+    }
+}

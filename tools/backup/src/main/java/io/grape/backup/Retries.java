@@ -1,0 +1,56 @@
+package io.grape.backup;
+
+import io.grape.client.RetryAdvice;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repeats idempotent steps a bounded number of times, with exponential backoff. The client retries only within one
+ * request's timeout, which an election or a restart can exceed. Thread-safe.
+ *
+ * @param pause waits between two attempts
+ */
+record Retries(Consumer<Duration> pause) {
+    static final Retries DEFAULT = new Retries(delay -> LockSupport.parkNanos(delay.toNanos()));
+    static final int MAX_ATTEMPTS = 6;
+
+    private static final Duration FIRST_DELAY = Duration.ofMillis(500);
+    private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
+
+    /** Runs a step until it has no transient error, and throws the last one if it always does. */
+    <T> T get(Supplier<T> step) {
+        return repeatOn(code -> RetryAdvice.of(code).isRetryable() || code == ErrorCode.SESSION_EXPIRED, step);
+    }
+
+    /** Like {@link #get}, without a result. */
+    void run(Runnable step) {
+        get(() -> {
+            step.run();
+            return true;
+        });
+    }
+
+    /** Like {@link #get}, for other errors. */
+    <T> T repeatOn(Predicate<ErrorCode> isRepeated, Supplier<T> step) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return step.get();
+            } catch (GrapeException failure) {
+                if (!isRepeated.test(failure.code())
+                        || attempt == MAX_ATTEMPTS
+                        || Thread.currentThread().isInterrupted()) {
+                    throw failure;
+                }
+                LOG.warn("Retrying after attempt {} of {}: {}", attempt, MAX_ATTEMPTS, failure.getMessage());
+                pause.accept(FIRST_DELAY.multipliedBy(1L << (attempt - 1)));
+            }
+        }
+    }
+}
