@@ -902,7 +902,8 @@
             <field name="bytes" id="16" type="int64" description="Shard size; 0 if not yet measured"/>
             <field name="bytesDone" id="17" type="int64" description="Bytes copied to the destination"/>
         </group>
-        <data name="text" id="18" type="varStringEncoding" description="PLAN and RUN: human-readable plan, with the imbalance before and after and its limit"/>
+        <data name="text" id="18" type="varStringEncoding" description="PLAN and RUN: human-readable plan, with the imbalance before and after and its limit. Also describes oversized shards"/>
+        <data name="oversizedShards" id="19" type="varDataEncoding" sinceVersion="5" description="Bitmap of the shards that are too large or busy to balance"/>
     </sbe:message>
     <sbe:message name="DigestMark" id="168" sinceVersion="3" description="Data log command: makes every replica compute shard digests at this index">
         <field name="checkId" id="1" type="int64" description="Id for diagnostics only"/>

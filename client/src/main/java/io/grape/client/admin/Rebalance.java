@@ -16,6 +16,7 @@ import java.util.List;
  * @param etaMs estimated time to completion in milliseconds, based on the rate so far; -1 if unknown
  * @param moves the migrations in execution order; at most 1024
  * @param summary human-readable summary of the plan, with the imbalance before and after it and the bound
+ * @param oversizedShards shards that are too large or busy to balance, which the summary describes
  * @see io.grape.client.ShardAdmin
  */
 public record Rebalance(
@@ -27,10 +28,12 @@ public record Rebalance(
         int maxConcurrent,
         long etaMs,
         List<Move> moves,
-        String summary) {
+        String summary,
+        List<Integer> oversizedShards) {
     /** Creates a plan with an unmodifiable copy of {@code moves}. */
     public Rebalance {
         moves = List.copyOf(moves);
+        oversizedShards = List.copyOf(oversizedShards);
     }
 
     /**

@@ -4,8 +4,10 @@ import io.grape.client.GrapeClient;
 import io.grape.client.ShardAdmin;
 import io.grape.client.admin.ClusterStatus;
 import io.grape.client.admin.Rebalance;
+import io.grape.codecs.GrapeException;
 import io.grape.shards.ShardTable;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -43,15 +45,27 @@ final class RebalanceCommand {
             RebalanceReport.printStatus(out, rebalance);
         }
 
+        /** The lookup needs every data group, unlike the command itself. */
+        private List<LargestKey> largestKeys(GrapeClient client, Rebalance rebalance) {
+            try {
+                return LargestKey.of(client, rebalance.oversizedShards());
+            } catch (GrapeException failure) {
+                err().println("Cannot find the largest shard keys: " + failure.getMessage());
+                return List.of();
+            }
+        }
+
         @Override
         public Integer call() {
             PrintWriter out = out();
             try (GrapeClient client = options.connect()) {
                 Rebalance rebalance = execute(client.shards());
+                List<LargestKey> keys = largestKeys(client, rebalance);
                 if (output.isJson()) {
-                    OutputOptions.print(out, json -> RebalanceReport.write(json, rebalance));
+                    OutputOptions.print(out, json -> RebalanceReport.write(json, rebalance, keys));
                 } else {
                     print(out, rebalance, client);
+                    keys.forEach(key -> out.println(key.describe()));
                 }
             }
             out.flush();

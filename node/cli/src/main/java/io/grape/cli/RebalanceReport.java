@@ -2,9 +2,12 @@ package io.grape.cli;
 
 import io.grape.client.admin.Rebalance;
 import io.grape.client.admin.Rebalance.Move;
+import io.grape.model.json.ShardKeyCodec;
+import io.grape.model.json.Trees;
 import io.grape.shards.rebalance.MoveState;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 
@@ -48,6 +51,7 @@ final class RebalanceReport {
 
     /** Prints the progress of the current or most recent run. */
     static void printStatus(PrintWriter out, Rebalance run) {
+        out.print(run.summary());
         String mode = run.isAutomatic() ? "automatic" : "manual";
         if (run.runId() == 0) {
             out.printf("Rebalancing (%s): no runs yet%s%n", mode, run.isPaused() ? "; paused" : "");
@@ -111,7 +115,7 @@ final class RebalanceReport {
     }
 
     /** Writes the plan and its progress as a JSON object. */
-    static void write(JsonGenerator json, Rebalance run) {
+    static void write(JsonGenerator json, Rebalance run, List<LargestKey> keys) {
         json.writeStartObject();
         json.writeNumberProperty("run", run.runId());
         json.writeBooleanProperty("running", run.isRunning());
@@ -123,6 +127,18 @@ final class RebalanceReport {
         json.writeNumberProperty("bytes", run.bytes());
         json.writeNumberProperty("bytesDone", run.bytesDone());
         json.writeStringProperty("explanation", run.summary());
+        json.writeArrayPropertyStart("oversizedShards");
+        for (int shard : run.oversizedShards()) {
+            json.writeStartObject();
+            json.writeNumberProperty("shard", shard);
+            keys.stream().filter(key -> key.shard() == shard).forEach(key -> {
+                json.writeStringProperty("collection", key.collection());
+                json.writeName("largestKey").writeRawValue(Trees.toJson(ShardKeyCodec.encodeKey(key.key())));
+                json.writeNumberProperty("points", key.points());
+            });
+            json.writeEndObject();
+        }
+        json.writeEndArray();
         json.writeArrayPropertyStart("moves");
         for (Move move : run.moves()) {
             json.writeStartObject();

@@ -2,11 +2,16 @@ package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.Rebalance;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.model.Point;
+import io.grape.model.key.ShardKey;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.node.GrapeNode;
 import io.grape.node.TestNode;
 import io.grape.platform.testing.Wait;
@@ -18,6 +23,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,7 +115,23 @@ class RebalanceCommandTest {
             assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
             assertThat(client.on(client.collection("points")).count().points()).isEqualTo(500);
             assertThat(client.shards().run().moves()).isEmpty();
+            assertReportsOversizedKey(client);
         }
+    }
+
+    private void assertReportsOversizedKey(GrapeClient client) {
+        client.dropCollection("points");
+        CollectionClient tenants = client.on(
+                client.createCollection("tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY)));
+        tenants.createShardKey(ShardKey.of("acme"));
+        tenants.withShardKey(ShardKey.of("acme"))
+                .upsert(IntStream.range(0, 30)
+                        .mapToObj(id -> Point.of(id, new float[] {1}, Map.of("text", "x".repeat(100_000))))
+                        .toList());
+        Wait.until("the sizes", () -> client.shards().plan().summary().contains("sizes are balanced"));
+        assertThat(rebalance("plan")).contains("too large to balance", "acme");
+        assertThat(rebalance("status")).contains("too large to balance", "acme", "30 points");
+        assertThat(rebalance("status", "--json")).contains("\"largestKey\":\"acme\"");
     }
 
     private static void unbalance(GrapeClient client) {

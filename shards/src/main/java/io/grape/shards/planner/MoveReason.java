@@ -8,6 +8,6 @@ public enum MoveReason {
     ZONE,
     /** The replica's node exceeds its replica quota. */
     COUNT,
-    /** The replica's node exceeds its share of the load. */
+    /** The replica's node exceeds its share of the load or of the data. */
     LOAD
 }

@@ -4,6 +4,7 @@ import io.grape.shards.table.LeaderBalancer;
 import io.grape.shards.table.Placement;
 import io.grape.shards.table.Topology;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
@@ -46,6 +47,44 @@ public final class Planner {
                 new Plan.DeviationChange(loadBefore, loadBalancer.deviation()),
                 bound,
                 limits);
+    }
+
+    /**
+     * Computes a plan by size and load, regardless of counts, for units with one replica and nodes of equal weight. It has
+     * moves only if a unit needs a node or a deviation exceeds the start threshold.
+     */
+    public static Plan planUneven(PlanRequest request) {
+        Topology topology = request.topology();
+        Placement before = request.current();
+        int[] current = new int[before.unitCount()];
+        Arrays.setAll(current, unit -> topology.indexOf(before.node(unit, 0)));
+        int[] owners = new UnevenBalancer(current, topology.size(), request.stats(), request.limits()).balance();
+        Arrays.setAll(owners, unit -> topology.nodes().get(owners[unit]).nodeId());
+        Placement after = new Placement(1, owners);
+        double[] loads = request.stats().loads();
+        var counts =
+                new Plan.DeviationChange(Deviation.ofReplicas(topology, before), Deviation.ofReplicas(topology, after));
+        return new Plan(
+                after,
+                moves(request, before, after),
+                transfers(before, after),
+                counts,
+                counts,
+                excess(request, after, loads),
+                LoadBound.of(topology, 1, loads),
+                request.limits());
+    }
+
+    /** Returns how far the largest node exceeds its share of the bytes, now and in another placement. */
+    public static Plan.DeviationChange sizeDeviation(PlanRequest request, Placement after) {
+        return excess(request, after, request.stats().sizes());
+    }
+
+    private static Plan.DeviationChange excess(PlanRequest request, Placement after, double[] values) {
+        Topology topology = request.topology();
+        return new Plan.DeviationChange(
+                new LoadBalancer(topology, new MutablePlacement(topology, request.current()), values).deviation(),
+                new LoadBalancer(topology, new MutablePlacement(topology, after), values).deviation());
     }
 
     /**

@@ -1,7 +1,15 @@
 package io.grape.shards.planner;
 
+import java.util.Arrays;
+import java.util.LongSummaryStatistics;
+
 /** Load and size of each placement unit (shard or group). Immutable. */
 public final class UnitStats {
+    private static final double MAX_EVEN_SIZE_RATIO = 1.25;
+
+    /** Hashing point ids gives small shards large relative differences, but rarely one of this size. */
+    private static final long MIN_UNEVEN_BYTES = 1 << 20;
+
     private final double[] loads;
     private final long[] bytes;
 
@@ -48,6 +56,17 @@ public final class UnitStats {
     /** Returns a copy with the same sizes and no load. */
     public UnitStats withoutLoad() {
         return new UnitStats(new double[bytes.length], bytes);
+    }
+
+    /** Returns whether the sizes differ so much that equal numbers of units do not mean equal amounts of data. */
+    public boolean hasUnevenSizes() {
+        LongSummaryStatistics sizes = Arrays.stream(bytes).summaryStatistics();
+        double mean = sizes.getAverage();
+        return (double) sizes.getMax() > Math.max(MAX_EVEN_SIZE_RATIO * mean, mean + (double) MIN_UNEVEN_BYTES);
+    }
+
+    double[] sizes() {
+        return Arrays.stream(bytes).asDoubleStream().toArray();
     }
 
     double[] loads() {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A plan that balances shards across groups. It reuses {@link Planner} by treating groups as nodes, with a
@@ -22,8 +23,9 @@ import java.util.Map;
  *
  * @param plan the planner's output
  * @param moves the moves in the form that the metadata group stores
+ * @param size the deviation in bytes per group; null if the shards are so even that their counts were balanced instead
  */
-public record ShardRebalancePlan(Plan plan, List<RebalanceMove> moves) {
+public record ShardRebalancePlan(Plan plan, List<RebalanceMove> moves, Plan.@Nullable DeviationChange size) {
     private static final int OWNERS_PER_SHARD = 1;
 
     /** Makes a defensive copy of the moves. */
@@ -56,7 +58,9 @@ public record ShardRebalancePlan(Plan plan, List<RebalanceMove> moves) {
             isMigrating.put(entry.shard(), !entry.isFinished());
         }
         Topology topology = Topology.of(groups.stream().map(NodeSpec::of).toList());
-        Plan plan = Planner.plan(new PlanRequest(topology, new Placement(OWNERS_PER_SHARD, owners), stats, limits));
+        PlanRequest request = new PlanRequest(topology, new Placement(OWNERS_PER_SHARD, owners), stats, limits);
+        boolean isUneven = stats.hasUnevenSizes();
+        Plan plan = isUneven ? Planner.planUneven(request) : Planner.plan(request);
         List<RebalanceMove> moves = new ArrayList<>();
         for (Move move : plan.moves()) {
             // The planner treats an ineligible owner as a vacancy, so read the source from the table.
@@ -66,20 +70,27 @@ public record ShardRebalancePlan(Plan plan, List<RebalanceMove> moves) {
                 moves.add(new RebalanceMove(move.unit(), from, move.to(), move.reason(), move.bytes(), id));
             }
         }
-        return new ShardRebalancePlan(plan, moves);
+        return new ShardRebalancePlan(plan, moves, isUneven ? Planner.sizeDeviation(request, plan.after()) : null);
+    }
+
+    /** Returns a human-readable summary. */
+    public String explain() {
+        return size == null
+                ? plan.explain()
+                : plan.explain() + "Shards are uneven, so sizes are balanced instead of counts:\nsize     " + size + "\n";
     }
 
     /**
-     * Returns the deviation for the rebalance trigger: the larger of the count and load deviations. Load is ignored
+     * Returns the deviation for the rebalance trigger: the larger of the count (or size) and load deviations. Load is ignored
      * if no placement can balance it.
      */
     public double deviation() {
         double load = plan.isLoadTargetUnreachable() ? 0 : plan.load().before();
-        return Math.max(plan.replicas().before(), load);
+        return Math.max((size == null ? plan.replicas() : size).before(), load);
     }
 
     /** Returns whether the plan has moves and the deviation justifies an automatic run. */
     public boolean isWorthwhile() {
-        return !moves.isEmpty() && deviation() > plan.limits().startDeviation();
+        return !moves.isEmpty() && (size != null || deviation() > plan.limits().startDeviation());
     }
 }

@@ -25,6 +25,7 @@ import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.rebalance.RebalanceState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -112,8 +113,12 @@ public final class ReplyDecoder {
                     move.bytes(),
                     move.bytesDone()));
         }
+        String text = reply.text();
+        byte[] bitmap = new byte[reply.oversizedShardsLength()];
+        reply.getOversizedShards(bitmap, 0, bitmap.length);
+        List<Integer> oversized = BitSet.valueOf(bitmap).stream().boxed().toList();
         return new Rebalance(
-                runId, isRunning, isPaused, isAutomatic, underReplicated, maxConcurrent, etaMs, moves, reply.text());
+                runId, isRunning, isPaused, isAutomatic, underReplicated, maxConcurrent, etaMs, moves, text, oversized);
     }
 
     public static Optional<String> clusterUid(DirectBuffer buffer, int offset, List<Position> positions) {

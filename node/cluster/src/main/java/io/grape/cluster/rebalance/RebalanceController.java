@@ -14,6 +14,7 @@ import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import io.grape.shards.planner.UnitStats;
 import io.grape.shards.rebalance.MoveState;
+import io.grape.shards.rebalance.OversizedShard;
 import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceProgress;
 import io.grape.shards.rebalance.RebalanceRun;
@@ -281,7 +282,7 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
             return respond(requester, "A rebalance is already running.\n");
         }
         ShardRebalancePlan plan = plan(stats.stats());
-        String explanation = plan.plan().explain();
+        String explanation = plan.explain();
         if (shouldStart && !plan.moves().isEmpty()) {
             return startRun(plan.moves(), plan)
                     ? respondWhenApplied(applied -> applied.runId() > run.runId(), requester, explanation)
@@ -307,6 +308,7 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     private ErrorCode respond(Requester requester, RebalanceRun run, List<MoveState> states, String text) {
         int maxConcurrent =
                 settings.limits().maxConcurrentMoves(groups.router().table().shardCount());
+        int owners = cluster.replicas().eligibleOwners(groups.router().table()).size();
         replies.send(
                 requester,
                 new RebalanceReplyPublisher.Status(
@@ -316,7 +318,8 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
                         stats.underReplicated(),
                         maxConcurrent,
                         etaEstimator.etaMs(run),
-                        text),
+                        text,
+                        OversizedShard.find(stats.stats(), owners, settings.limits())),
                 this::stagedBytes);
         return ErrorCode.OK;
     }

@@ -4,9 +4,11 @@ import io.grape.cluster.PendingAdminRequests.Requester;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RebalanceReplyEncoder;
 import io.grape.shards.rebalance.MoveState;
+import io.grape.shards.rebalance.OversizedShard;
 import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceState;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 import org.agrona.ExpandableArrayBuffer;
@@ -30,6 +32,7 @@ final class RebalanceReplyPublisher {
      * @param maxConcurrent maximum number of concurrent migrations
      * @param etaMs estimated time remaining, or -1 if unknown
      * @param text human-readable explanation
+     * @param oversized the shards that no plan can balance
      */
     record Status(
             RebalanceRun run,
@@ -38,7 +41,8 @@ final class RebalanceReplyPublisher {
             int underReplicated,
             int maxConcurrent,
             long etaMs,
-            String text) {}
+            String text,
+            List<OversizedShard> oversized) {}
 
     /**
      * Sends a response.
@@ -73,7 +77,14 @@ final class RebalanceReplyPublisher {
                     .bytes(move.bytes())
                     .bytesDone(bytesDone(move, state, stagedBytes));
         }
-        reply.text(status.text());
+        StringBuilder text = new StringBuilder(status.text());
+        BitSet oversized = new BitSet();
+        for (OversizedShard shard : status.oversized()) {
+            text.append(shard.explain());
+            oversized.set(shard.shard());
+        }
+        byte[] bitmap = oversized.toByteArray();
+        reply.text(text.toString()).putOversizedShards(bitmap, 0, bitmap.length);
         requester.replies().send(sessionId, buffer, MessageHeaderEncoder.ENCODED_LENGTH + reply.encodedLength());
     }
 
