@@ -21,6 +21,7 @@ import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.CatalogCodec;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.ScrollRequest;
@@ -31,6 +32,7 @@ import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
@@ -164,6 +166,43 @@ class BackupTest {
             assertThat(client.listCollections())
                     .extracting(CollectionInfo::name)
                     .containsExactly("films", "empty");
+        }
+    }
+
+    @Test
+    void shardKeysSurviveUnderAnotherNameAndShardCount(@TempDir Path data) {
+        CollectionClient tenants = client.on(client.createCollection(
+                "tenants", CollectionSchema.of(16, Metric.DOT).sharding(Sharding.BY_KEY)));
+        List<ShardKey> keys = LongStream.range(0, 9).mapToObj(ShardKey::of).toList();
+        tenants.createShardKeys(keys);
+        tenants.createShardKey(ShardKey.of("empty"));
+        for (ShardKey key : keys) {
+            tenants.withShardKey(key)
+                    .upsert(IntStream.range(0, 200)
+                            .mapToObj(id -> Point.of(id, new float[16], Map.of("key", key.toString())))
+                            .toList());
+        }
+        Manifest first = backUp();
+        tenants.deleteShardKey(keys.getFirst());
+        tenants.withShardKey(keys.getLast()).upsert(Point.of(new UUID(1, 2)));
+        // A dropped vector makes the restore renumber the columns.
+        tenants.addVector("dropped", VectorSpec.dense(1, Metric.DOT));
+        tenants.dropVector("dropped");
+        Manifest second = backUp();
+        assertThat(second.addedBytes()).isLessThan(first.bytes() / 10);
+        assertThat(cli(ExitCode.OK, "verify", directory)).contains("1,800 points", "1,601 points");
+
+        assertRestores(second, "tenants");
+        try (EmbeddedGrape other = EmbeddedGrape.start(data)) {
+            assertThat(other.client().shards().table().shardCount()).isNotEqualTo(8);
+            Restore.of(repository(), first.id()).run(other.client());
+            CollectionClient restored = other.client().on("tenants");
+            assertThat(restored.shardKeys()).containsAll(keys).contains(ShardKey.of("empty"));
+            for (ShardKey key : keys) {
+                assertThat(restored.withShardKey(key).scrollAll(ScrollRequest.all().limit(500).withPayload(PayloadSelector.ALL)))
+                        .hasSize(200)
+                        .allMatch(hit -> hit.payload().path("key").asString().equals(key.toString()));
+            }
         }
     }
 
@@ -516,8 +555,8 @@ class BackupTest {
         assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 1)).contains("missing");
         assertRestores(backUp(), "points");
         assertThatThrownBy(
-                        () -> ManifestCodec.decode("x", "grape-backup 2 00000000\n".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageContaining("has format 2");
+                        () -> ManifestCodec.decode("x", "grape-backup 3 00000000\n".getBytes(StandardCharsets.UTF_8)))
+                .hasMessageContaining("has format 3");
     }
 
     @Test

@@ -18,6 +18,11 @@ import java.util.zip.CRC32C;
  */
 record DecodedRow(PointId id, long version, Map<Integer, ByteBuffer> values) {
     static final int PAYLOAD_COLUMN = -1;
+    /** The column with the shard key and the application's id of a point. */
+    static final int KEYED_ID_COLUMN = 0x8000;
+    /** The only column of a key record. */
+    static final int SHARD_KEY_COLUMN = 0x8001;
+
     static final int HEADER_BYTES = 40;
 
     private static final int VERSION_OFFSET = 24;
@@ -39,6 +44,12 @@ record DecodedRow(PointId id, long version, Map<Integer, ByteBuffer> values) {
             throw BackupRepository.corrupt("point " + row.id() + " fails its checksum");
         }
         return decoded;
+    }
+
+    /** Returns whether a row records the existence of a shard key, and is not a point. */
+    static boolean isKeyRecord(EncodedRow row) {
+        return row.length() > HEADER_BYTES
+                && row.bytes().order(ByteOrder.LITTLE_ENDIAN).getInt(HEADER_BYTES) == SHARD_KEY_COLUMN;
     }
 
     EncodedRow encode() {

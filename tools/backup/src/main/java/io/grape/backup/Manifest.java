@@ -30,7 +30,7 @@ record Manifest(String id, String clusterUid, boolean isOneInstant, List<Entry> 
     record Entry(CollectionDefinition definition, List<Range> ranges) {
         /** Returns the number of points. */
         long points() {
-            return ranges.stream().mapToLong(range -> range.digest().rows()).sum();
+            return ranges.stream().mapToLong(Range::points).sum();
         }
     }
 
@@ -38,10 +38,15 @@ record Manifest(String id, String clusterUid, boolean isOneInstant, List<Entry> 
      * The points from the end of the previous range up to an id.
      *
      * @param until first id after the range, or {@link RowTransfer#UNBOUNDED}
-     * @param digest digest of the points
+     * @param digest digest of the points and key records
+     * @param keys number of key records
      * @param chunks none if there are no points; otherwise a base, and possibly a patch to it
      */
-    record Range(PointId until, RowTransfer.Digest digest, List<Chunk> chunks) {}
+    record Range(PointId until, RowTransfer.Digest digest, int keys, List<Chunk> chunks) {
+        long points() {
+            return digest.rows() - keys;
+        }
+    }
 
     /**
      * A stored sequence of rows.

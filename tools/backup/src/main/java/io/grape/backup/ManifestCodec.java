@@ -8,7 +8,9 @@ import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.schema.Sharding;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -18,6 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
 /** Encodes a manifest as a line with the format version and a checksum, followed by JSON. See docs/design/backup.md. */
 final class ManifestCodec {
     private static final String VERSION = "1";
+
+    /** Used only if a collection has shard keys, which release 0.2.0 must not try to restore. */
+    private static final String KEYED_VERSION = "2";
+
     private static final Pattern FILE = Pattern.compile("grape-backup (\\d+) ([0-9a-f]{8})\n(.*)", Pattern.DOTALL);
 
     private ManifestCodec() {}
@@ -34,15 +40,18 @@ final class ManifestCodec {
                                 .put("cluster", manifest.clusterUid())
                                 .put("oneInstant", manifest.isOneInstant()))
                 + "\n";
-        return ("grape-backup " + VERSION + " " + hexChecksum(json) + "\n" + json).getBytes(StandardCharsets.UTF_8);
+        boolean hasKeys = manifest.collections().stream()
+                .anyMatch(entry -> entry.definition().schema().sharding() == Sharding.BY_KEY);
+        String version = hasKeys ? KEYED_VERSION : VERSION;
+        return ("grape-backup " + version + " " + hexChecksum(json) + "\n" + json).getBytes(StandardCharsets.UTF_8);
     }
 
     static Manifest decode(String id, byte[] bytes) {
         Matcher file = FILE.matcher(new String(bytes, StandardCharsets.UTF_8));
-        if (file.matches() && !file.group(1).equals(VERSION)) {
+        if (file.matches() && !List.of(VERSION, KEYED_VERSION).contains(file.group(1))) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    "backup " + id + " has format " + file.group(1) + ", but this version reads format " + VERSION
+                    "backup " + id + " has format " + file.group(1) + ", but this version reads formats up to " + KEYED_VERSION
                             + "; upgrade Grape");
         }
         if (!file.matches() || !file.group(2).equals(hexChecksum(file.group(3)))) {
@@ -74,6 +83,7 @@ final class ManifestCodec {
                 .put("untilHigh", range.until().high())
                 .put("untilLow", range.until().low())
                 .put("rows", range.digest().rows())
+                .put("keys", range.keys())
                 .put("digest", range.digest().sum())
                 .set("chunks", Trees.array(range.chunks(), ManifestCodec::encodeChunk));
     }
@@ -95,6 +105,7 @@ final class ManifestCodec {
         return new Manifest.Range(
                 new PointId(in.get("untilHigh").integer(), in.get("untilLow").integer()),
                 new RowTransfer.Digest(in.get("rows").count(), in.get("digest").integer()),
+                in.get("keys").or(0, Input::count),
                 in.get("chunks").list(ManifestCodec::chunk));
     }
 

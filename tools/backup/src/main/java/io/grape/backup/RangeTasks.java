@@ -52,7 +52,7 @@ final class RangeTasks implements AutoCloseable {
             }
             throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
         }
-        points += results.getLast().digest().rows();
+        points += results.getLast().points();
         progress.accept(points);
     }
 

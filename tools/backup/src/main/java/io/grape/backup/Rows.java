@@ -50,6 +50,8 @@ final class Rows {
         }
         Map<Integer, Integer> newIds = new HashMap<>();
         newIds.put(DecodedRow.PAYLOAD_COLUMN, DecodedRow.PAYLOAD_COLUMN);
+        newIds.put(DecodedRow.KEYED_ID_COLUMN, DecodedRow.KEYED_ID_COLUMN);
+        newIds.put(DecodedRow.SHARD_KEY_COLUMN, DecodedRow.SHARD_KEY_COLUMN);
         for (VectorColumn column : source.columns()) {
             newIds.put(column.id(), target.column(column.name()).id());
         }
