@@ -32,7 +32,9 @@ class BackupPinsTest {
         group = new StateMachineFixture(directory, 4);
         pins = group.machine.stores().pins();
         group.apply(requests.create(1, 1, "points", 1, Metric.DOT));
-        group.apply(requests.update(1, 2, 1, Update.upsert(List.of(Point.of(7, new float[] {1})))));
+        // The encoder leaves the name hash unset, so it needs an unused buffer.
+        Requests upsert = new Requests().update(1, 2, 1, Update.upsert(List.of(Point.of(7, new float[] {1}))));
+        assertThat(group.apply(upsert)).isEqualTo("2: 1 at 2");
     }
 
     @AfterEach
