@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.UpdateException.Part;
@@ -363,6 +364,30 @@ class UpdateScenario extends ClientFixture {
             atomic.update(Update.upsert(Point.of(1)), Update.increment(ids(1), "n", 1));
         }
         assertThat(applied).hasSize(1);
+    }
+
+    @Test
+    void updateUnderOneKeyStaysWholeThroughAMigration() {
+        int id = WORDS.id() | ShardHash.BY_KEY_FLAG;
+        var definition = new CollectionDefinition(id, "keyed", List.of(), WORDS.schema().sharding(Sharding.BY_KEY), 0);
+        ShardKey key = ShardKey.of("acme");
+        int shard = TABLE.shardOf(id, new StoredIds(key).keyRecord().high(), 0);
+        int destination = 3 - TABLE.groupOf(shard);
+        Update upsert = Update.upsert(points(LongStream.range(0, 1_100).toArray(), 1));
+        try (GrapeClient client = connect(config -> {})) {
+            cluster.script = (node, request) -> {
+                cluster.table = TABLE.withOwner(shard, destination);
+                accept(node, request);
+            };
+            CollectionClient keyed = client.on(new CollectionInfo(definition, 0, 0, 0));
+
+            keyed.withShardKey(key).update(upsert);
+            assertThatThrownBy(() ->
+                            keyed.atomic().update(INCREMENT_ALL.shardKey(key), INCREMENT_ALL.shardKey(ShardKey.of(1))))
+                    .hasMessageContaining("cannot be atomic");
+        }
+        assertThat(applied).extracting(Received::group).containsExactly(destination);
+        assertThat(applied.getFirst().operations()).containsExactly(upsert.shardKey(key));
     }
 
     @Test

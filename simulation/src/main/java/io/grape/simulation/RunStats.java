@@ -18,6 +18,7 @@ package io.grape.simulation;
  * @param triggeredFaults faults triggered by a step of a migration or replica move
  * @param replicaMoves replica moves completed
  * @param verifiedEdits edits of documents that reads found and checked
+ * @param atomicReads reads that were checked for parts of atomic writes
  */
 public record RunStats(
         long steps,
@@ -34,9 +35,10 @@ public record RunStats(
         long abortedMigrations,
         long triggeredFaults,
         long replicaMoves,
-        long verifiedEdits) {
+        long verifiedEdits,
+        long atomicReads) {
     /** Statistics with all counters at zero. */
-    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** Returns the sum of these statistics and {@code other}. */
     public RunStats plus(RunStats other) {
@@ -55,6 +57,7 @@ public record RunStats(
                 abortedMigrations + other.abortedMigrations,
                 triggeredFaults + other.triggeredFaults,
                 replicaMoves + other.replicaMoves,
-                verifiedEdits + other.verifiedEdits);
+                verifiedEdits + other.verifiedEdits,
+                atomicReads + other.atomicReads);
     }
 }

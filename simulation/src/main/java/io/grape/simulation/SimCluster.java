@@ -11,6 +11,8 @@ import io.grape.simulation.linearizability.history.HistoryRecorder;
 import io.grape.simulation.node.NodeSettings;
 import io.grape.simulation.node.ReplicaTracer;
 import io.grape.simulation.node.SimNode;
+import io.grape.simulation.workload.AtomicHistory;
+import io.grape.simulation.workload.AtomicWorkload;
 import io.grape.simulation.workload.Documents;
 import io.grape.simulation.workload.SimClient;
 import io.grape.simulation.workload.WorkloadListener;
@@ -58,6 +60,7 @@ final class SimCluster implements AutoCloseable {
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
     private final Documents documents;
+    private final List<AtomicHistory> atomicHistories;
     private final FaultInjector injector;
     private final DamageInjector damage;
     private final MigrationOperator migrations;
@@ -92,6 +95,7 @@ final class SimCluster implements AutoCloseable {
         this.config = config;
         this.damage = new DamageInjector(this, config.placement().replicas());
         this.documents = new Documents(config.shards());
+        this.atomicHistories = AtomicWorkload.histories(config.groups(), config.shards());
         this.groups = config.groupCapacity() + 1;
         this.restartAtNs = new long[config.totalNodes()];
         this.isAbsent = new boolean[config.totalNodes()];
@@ -124,6 +128,7 @@ final class SimCluster implements AutoCloseable {
                     network,
                     history,
                     documents,
+                    atomicHistories,
                     new Listener(),
                     root.split()));
         }
@@ -521,6 +526,7 @@ final class SimCluster implements AutoCloseable {
                 checker.abortedMigrations(),
                 migrations.triggeredFaults() + placement.triggeredFaults() + damage.injected(),
                 placement.completedMoves(),
-                documents.verifiedEdits());
+                documents.verifiedEdits(),
+                atomicHistories.stream().mapToLong(AtomicHistory::verifiedReads).sum());
     }
 }

@@ -10,6 +10,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.PlacementSettings;
 import io.grape.raft.journal.JournalBackEnd;
@@ -55,6 +56,7 @@ public final class ChaosRun {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
     private static final int CLIENTS = 4;
+    private static final int ATOMIC_CLIENTS = 2;
     private static final int OPERATIONS_PER_SECOND = 60;
     private static final int VERIFY_BATCH_SIZE = 256;
 
@@ -77,6 +79,7 @@ public final class ChaosRun {
     private final FaultSchedule schedule;
     private final RecoveryCheck recoveryCheck;
     private final BackupCheck backups;
+    private final AtomicCheck atomicWrites;
     private final TrafficCheck traffic = new TrafficCheck();
     private @Nullable PinnedReader pinnedReader;
     private final long startNs = System.nanoTime();
@@ -135,7 +138,8 @@ public final class ChaosRun {
         this.monitorClient = ClusterMonitor.connect(cluster.processes(), STARTUP_TIMEOUT, Duration.ofSeconds(5));
         this.monitor = new ClusterMonitor(cluster.processes(), monitorClient);
         monitor.awaitLeader(STARTUP_TIMEOUT);
-        CollectionInfo collection = createCollection();
+        CollectionInfo collection =
+                createCollection(COLLECTION, CollectionSchema.of(ChaosClient.DIMENSION, Metric.EUCLIDEAN));
         this.shared = new ChaosClient.SharedState(monitorClient.shards().table(), collection.id());
         this.nemesis = new Nemesis(
                 cluster,
@@ -146,6 +150,8 @@ public final class ChaosRun {
         this.schedule = new FaultSchedule(random, settings.faults(), cluster.hasNetwork());
         this.backups = new BackupCheck(
                 cluster.processes(), settings.directory().resolve("chaos-" + settings.seed(), "backups"));
+        this.atomicWrites = new AtomicCheck(
+                cluster.processes(), createCollection("atomic", AtomicCheck.SCHEMA), shared.ledgerShards());
         this.recoveryCheck = new RecoveryCheck(cluster, collection, shared);
     }
 
@@ -190,6 +196,7 @@ public final class ChaosRun {
             try {
                 result = run.run();
             } finally {
+                run.atomicWrites.close();
                 run.monitorClient.close();
             }
         }
@@ -206,6 +213,7 @@ public final class ChaosRun {
         violations.addAll(stopClients());
         if (isHealed) {
             verifyLedger();
+            atomicWrites.finish(random).ifPresent(violations::add);
             backups.finish().ifPresent(violations::add);
         }
         CheckReport report = checkLinearizability();
@@ -230,6 +238,7 @@ public final class ChaosRun {
                                                 + entry.getValue().summary())
                                         .collect(Collectors.joining(", ")),
                         "damage: " + nemesis.damage().summary(),
+                        "atomic: " + atomicWrites.summary(),
                         "backups: " + backups.summary(),
                         "outages: " + recoveryCheck.summary(),
                         "nodes (" + settings.threading() + (settings.hasTls() ? ", TLS): " : "): ") + logs.summary(),
@@ -265,11 +274,11 @@ public final class ChaosRun {
     }
 
     /** Retries until every group has a leader, which can exceed the request timeout on a busy machine. */
-    private CollectionInfo createCollection() {
+    private CollectionInfo createCollection(String name, CollectionSchema schema) {
         long deadlineNs = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
         while (true) {
             try {
-                return monitorClient.createCollection(COLLECTION, ChaosClient.DIMENSION, Metric.EUCLIDEAN);
+                return monitorClient.createCollection(name, schema);
             } catch (GrapeException e) {
                 if (System.nanoTime() - deadlineNs > 0) {
                     throw e;
@@ -291,6 +300,10 @@ public final class ChaosRun {
         threads.start("chaos-pinned-reader", reader);
         startGatewayClient("REST", CLIENTS + 1, node -> new RestApi(cluster.httpUrl(node), COLLECTION));
         startGatewayClient("gRPC", CLIENTS + 2, node -> new GrpcApi(cluster.grpcUrl(node), COLLECTION));
+        for (int i = 0; i < ATOMIC_CLIENTS; i++) {
+            RandomGenerator own = clientRandom(CLIENTS + 3 + i);
+            threads.start("chaos-atomic-" + i, () -> atomicWrites.run(own));
+        }
     }
 
     private void startGatewayClient(String protocol, int clientId, IntFunction<GatewayApi> connect) {
@@ -311,6 +324,7 @@ public final class ChaosRun {
             pinnedReader.stop();
         }
         gatewayClients.values().forEach(GatewayClient::stop);
+        atomicWrites.stop();
         backups.stop();
         return threads.join();
     }

@@ -167,7 +167,8 @@ class LargeRequestsSystemTest {
     void splitBatchesKeepTheirOrder() {
         CollectionInfo line = client.createCollection("line", 1, Metric.EUCLIDEAN);
         PointBatch batch = new PointBatch(1);
-        IntStream.range(0, 3000).forEach(i -> batch.add(i % 1000, new float[] {i}));
+        // More points than one message can list.
+        IntStream.range(-63_000, 3000).forEach(i -> batch.add(Math.floorMod(i, 1000), new float[] {i}));
         client.bulk().upsert(line, batch);
         long[] ids = LongStream.range(0, 70_000).toArray();
         List<Hit> points = client.on(line).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));

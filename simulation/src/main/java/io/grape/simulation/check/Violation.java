@@ -34,6 +34,8 @@ public final class Violation extends RuntimeException {
         LINEARIZABILITY,
         /** Reads show each acknowledged update once and in order, no rejected one, and the points that a filter matches. */
         UPDATES_MATCH_MODEL,
+        /** Reads show all or none of each atomic write: all if it was acknowledged, and none if it was rejected. */
+        ATOMICITY,
         /** A healed cluster makes progress. */
         LIVENESS,
         /** A node never throws an unexpected exception or reports corruption on an intact disk. */

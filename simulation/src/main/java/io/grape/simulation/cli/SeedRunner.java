@@ -165,7 +165,8 @@ final class SeedRunner {
                 Locale.ROOT,
                 "%s: %,d log entries, %,d acknowledged writes, %,d responses, %,d follower reads, %,d elections, "
                         + "%,d node starts, %,d snapshots installed, %,d migrations committed, "
-                        + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults, %,d edits verified%n",
+                        + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults, %,d edits verified, "
+                        + "%,d reads of atomic writes%n",
                 verdict,
                 total.committed(),
                 total.acknowledged(),
@@ -178,7 +179,8 @@ final class SeedRunner {
                 total.abortedMigrations(),
                 total.replicaMoves(),
                 total.triggeredFaults(),
-                total.verifiedEdits());
+                total.verifiedEdits(),
+                total.atomicReads());
         out.flush();
     }
 

@@ -20,6 +20,7 @@ import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import java.nio.ByteOrder;
 import java.util.BitSet;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -109,6 +110,11 @@ final class BugInjector implements NodeStreams {
                     .filter(shard -> table.groupOf(shard) == update.groupId())
                     .forEach(widened::set);
             shards = widened.toByteArray();
+        } else if (defect == Defect.UPDATE_CUT_SHORT && update.sequence() % 4 == 0) {
+            List<Update> all = UpdateBatches.decode(operations);
+            if (all.size() == 2) {
+                operations = UpdateBatches.join(List.of(UpdateBatches.encode(all.getFirst())));
+            }
         } else if (defect == Defect.RESEND_LOSES_INCREMENT && update.tableEpoch() == 0) {
             operations = UpdateBatches.join(UpdateBatches.decode(operations).stream()
                     .filter(operation -> !(operation instanceof Update.Increment))

@@ -26,6 +26,8 @@ public enum Defect {
     UPDATE_IGNORES_SHARDS,
     /** The leader omits the increments of an update that is resent after an attempt without a reply. */
     RESEND_LOSES_INCREMENT,
+    /** Some updates of two operations end after the first, as if they had been divided. */
+    UPDATE_CUT_SHORT,
     /** Disables guard 1: a sealed source resumes writes on its own, as if after a timeout. */
     UNSEALS_BY_TIMER,
     /** Disables guard 2: the destination is reported ready before its copy is complete. */

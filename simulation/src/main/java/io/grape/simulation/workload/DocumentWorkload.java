@@ -70,6 +70,10 @@ final class DocumentWorkload {
         editor = new DocumentEditor(operations -> binding.update(router, List.copyOf(operations)), documents, random);
     }
 
+    boolean hasCollection() {
+        return hasCollection;
+    }
+
     boolean isBusy() {
         return isAwaitingReply || update != null;
     }

@@ -29,7 +29,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * A simulated client. Drives the production client core with a few concurrent random requests on a small set of
- * points, and records them in the history. A {@link DocumentWorkload} shares its sessions.
+ * points, and records them in the history. A {@link DocumentWorkload} and an {@link AtomicWorkload} share its sessions.
  */
 public final class SimClient {
     /** Number of points shared by all clients, kept small to cause contention. */
@@ -70,6 +70,7 @@ public final class SimClient {
     private final SimClientNetwork network;
     private final ClientCore core;
     private final DocumentWorkload documentWorkload;
+    private final AtomicWorkload atomicWorkload;
     private final RequestWriter writer = new RequestWriter();
     /** The last version read for each point, used as the expected version of conditional writes. */
     private final long[] versions = new long[KEYS + 1];
@@ -104,6 +105,7 @@ public final class SimClient {
             VirtualNetwork network,
             HistoryRecorder history,
             Documents documents,
+            List<AtomicHistory> atomicHistories,
             WorkloadListener listener,
             SplittableRandom random) {
         this.clientId = address;
@@ -127,6 +129,7 @@ public final class SimClient {
                 new YieldingIdleStrategy(),
                 random.nextLong());
         this.documentWorkload = new DocumentWorkload(core, TIMEOUT_NS, documents, random.split());
+        this.atomicWorkload = new AtomicWorkload(core, TIMEOUT_NS, atomicHistories, random.split());
     }
 
     /** Returns the shards that contain the workload's points. */
@@ -152,11 +155,15 @@ public final class SimClient {
     public void doWork() {
         core.doWork();
         documentWorkload.poll();
+        atomicWorkload.poll();
         if (!isLoaded() && inFlight < MAX_IN_FLIGHT && globalClock.nanoTime() >= nextLoadNs) {
             sendLoadRequest();
         }
         if (!isWorkloadStopped && collectionId != 0 && core.table() != null) {
             documentWorkload.sendIfDue(table());
+            if (documentWorkload.hasCollection()) {
+                atomicWorkload.sendIfDue();
+            }
         }
         if (isWorkloadStopped && goal != Goal.NONE && !isGoalMet && inFlight == 0) {
             sendGoalRequest();
@@ -412,7 +419,7 @@ public final class SimClient {
 
     /** Returns the number of requests in flight. */
     public int inFlight() {
-        return inFlight + (documentWorkload.isBusy() ? 1 : 0);
+        return inFlight + (documentWorkload.isBusy() ? 1 : 0) + (atomicWorkload.isBusy() ? 1 : 0);
     }
 
     /** Records the version that a read returned for a point. */
@@ -448,7 +455,7 @@ public final class SimClient {
 
     /** Reads and checks all documents at the end of a run, and returns whether that has succeeded. Call repeatedly. */
     public boolean tryReadDocuments() {
-        return documentWorkload.tryFinalRead(table());
+        return documentWorkload.tryFinalRead(table()) && atomicWorkload.tryFinalRead();
     }
 
     private void sendGoalRequest() {

@@ -39,7 +39,8 @@ class PendingOperationTest {
             operationIds[i] = history.read(1, 0, keys[i], clock.nanoTime());
         }
         VirtualNetwork network = new VirtualNetwork(clock, random);
-        SimClient client = new SimClient(100, 3, clock, network, history, new Documents(4), new NoOpListener(), random);
+        SimClient client = new SimClient(
+                100, 3, clock, network, history, new Documents(4), AtomicWorkload.histories(1, 4), new NoOpListener(), random);
         return new PendingOperation(client, history, clock, PendingOperation.Kind.READ, keys, operationIds);
     }
 
