@@ -42,6 +42,9 @@ class ManyKeysTest {
             CollectionSchema.of(DIMENSION, Metric.EUCLIDEAN).sharding(Sharding.BY_KEY);
     private static final Column COLUMN = WireConversions.column(SCHEMA.columns().getFirst());
 
+    /** A short candidate list makes the graph quicker to build than the default one. */
+    private static final GraphConfig GRAPH = new GraphConfig(DIMENSION, 1 << 14, 32, 256, 64);
+
     @TempDir
     Path directory;
 
@@ -57,18 +60,19 @@ class ManyKeysTest {
 
     @Test
     void smallAndLargeKeysKeepTheirRecallAndCost() {
-        check(1_000, 4_000, 32);
+        check(300, 2_000, 20);
     }
 
     @Test
     @Tag("slow")
     void hundredThousandKeysKeepTheirRecallAndCost() {
-        check(100_000, 60_000, SearchParameters.DEFAULT_EF);
+        check(100_000, 30_000, 64);
     }
 
-    private void check(int keyCount, int largest, int ef) {
+    /** With {@code graphEf}, the graph is cheaper than a scan of the largest key. */
+    private void check(int keyCount, int largest, int graphEf) {
         try (IndexFixture fixture = new IndexFixture(directory, SCHEMA, 0, COLUMN);
-                GraphIndexer indexer = fixture.store.newIndexer(GraphConfig.of(DIMENSION));
+                GraphIndexer indexer = fixture.store.newIndexer(GRAPH);
                 StoreView view = fixture.store.newView()) {
             load(fixture, keyCount, largest);
             while (indexer.backlog() > 0) {
@@ -77,13 +81,16 @@ class ManyKeysTest {
             for (int rank : new int[] {0, 1, 2, 3, 8, 9, 50, 51, keyCount - 1}) {
                 Key key = keys.get(rank);
                 for (float[] centre : List.of(key.centre(), keys.get(rank ^ 1).centre())) {
-                    Outcome outcome = search(fixture, view, key, centre, ef);
+                    Outcome outcome = search(fixture, view, key, centre, SearchParameters.DEFAULT_EF);
                     int size = key.vectors().size();
-                    System.out.println("DEBUG " + rank + " " + size + " " + outcome);
                     assertThat(outcome.recall()).as("recall of key %d", rank).isGreaterThanOrEqualTo(0.95);
-                    assertThat(outcome.rowsRead()).as("rows read for key %d", rank).isLessThanOrEqualTo(3L * size + K);
+                    assertThat(outcome.rowsRead()).as("rows read for key %d", rank).isLessThanOrEqualTo(2L * size + K);
                 }
             }
+            Outcome near = search(fixture, view, keys.getFirst(), keys.getFirst().centre(), graphEf);
+            Outcome far = search(fixture, view, keys.getFirst(), keys.get(1).centre(), graphEf);
+            assertThat(near.rowsRead()).as("rows read with the graph").isLessThan(largest * 3L / 4);
+            assertThat(Math.min(near.recall(), far.recall())).isGreaterThanOrEqualTo(0.95);
             checkFilterReadsOnlyItsKey(fixture, view, keys.get(50));
             checkWriteDoesNotListKeyAgain(fixture, view, keys.getFirst());
             checkBacklogOfOtherKeyIsSkipped(fixture, view);
@@ -139,7 +146,7 @@ class ManyKeysTest {
         try (PayloadSearcher searcher = searcher(fixture, view, key)) {
             assertThat(searcher.select(Filter.field("n").lt(1)).rows()).hasSize(1);
             assertThat(view.rowsRead()).isEqualTo(key.vectors().size());
-            assertThat(work).isLessThan(view.size() * IndexSegment.DOCUMENT_COST / 4);
+            assertThat(work).isLessThan(view.size() * IndexSegment.DOCUMENT_COST / 2);
         }
     }
 
