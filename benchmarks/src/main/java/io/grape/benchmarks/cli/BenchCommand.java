@@ -1,5 +1,6 @@
 package io.grape.benchmarks.cli;
 
+import io.grape.benchmarks.balance.SearchCostBenchmark;
 import io.grape.benchmarks.balance.BalanceBenchmark;
 import io.grape.benchmarks.capacity.CapacityBenchmark;
 import io.grape.benchmarks.failover.FailoverBenchmark;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             AllCommand.class,
             BalanceBenchmark.class,
+            SearchCostBenchmark.class,
             Bm25Benchmark.class,
             CapacityBenchmark.class,
             CompareCommand.class,

@@ -70,6 +70,14 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
+    void searchWithAKeyTakesFewerRequests() throws Exception {
+        CommandResult result = bench("search-cost --quick --dir DIR");
+
+        assertThat(result.tableValue("3 nodes, key", "requests")).isBetween(0.9, 2.0);
+        assertThat(result.tableValue("3 nodes, no key", "requests")).isGreaterThan(2.5);
+    }
+
+    @Test
     void balanceReportsLoadPerNode() throws Exception {
         CommandResult result = bench("balance --quick --dir DIR");
 

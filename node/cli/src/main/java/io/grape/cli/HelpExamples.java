@@ -83,6 +83,7 @@ final class HelpExamples {
             Map.entry("grape bench all", List.of("grape bench all --quick")),
             Map.entry("grape bench failover", List.of("grape bench failover --times 20")),
             Map.entry("grape bench scale-out", List.of("grape bench scale-out --points 60000 --searches 100")),
+            Map.entry("grape bench search-cost", List.of("grape bench search-cost --nodes 1,3")),
             Map.entry("grape bench balance", List.of("grape bench balance --nodes 3")),
             Map.entry("grape bench memory", List.of("grape bench memory --minutes 10")),
             Map.entry("grape bench system", List.of("grape bench system --no-peers --quick")),
