@@ -473,8 +473,9 @@ public final class CollectionClient {
      */
     public long createShardKeys(List<ShardKey> keys) {
         long created = 0;
-        for (int start = 0; start < keys.size(); start += KEYS_PER_UPDATE) {
-            List<ShardKey> some = keys.subList(start, Math.min(keys.size(), start + KEYS_PER_UPDATE));
+        int step = router.requiresAtomicWrites() ? keys.size() : KEYS_PER_UPDATE;
+        for (int start = 0; start < keys.size(); start += step) {
+            List<ShardKey> some = keys.subList(start, Math.min(keys.size(), start + step));
             created += update(Update.KeyChange.CREATE_IF_ABSENT.shardKey(new ShardKeySelector.Keys(some)))
                     .changed();
         }
@@ -483,11 +484,15 @@ public final class CollectionClient {
 
     /**
      * Deletes a shard key and its points. The points are deleted in bounded steps, which reads can observe, and the key
-     * last. After a failure the key may remain with some of its points; repeat the call.
+     * last. After a failure the key may remain with some of its points; repeat the call. An {@link #atomic} view rejects it.
      *
      * @throws GrapeException with {@code UNKNOWN_SHARD_KEY}, or {@code BAD_REQUEST} unless the collection has custom sharding
      */
     public void deleteShardKey(ShardKey key) {
+        if (router.requiresAtomicWrites()) {
+            throw ModelException.badRequest("deleting a shard key cannot be atomic, because it takes several log"
+                    + " entries; nothing was deleted, so omit the atomic option");
+        }
         // An alias that is switched between two steps must not redirect the deletion.
         CollectionClient fixed = new CollectionClient(client, router, binding.fixed(), options);
         long deleted;

@@ -15,8 +15,10 @@ import io.grape.client.collection.WriteResult;
 import io.grape.client.feed.Change;
 import io.grape.client.internal.call.UpdateWrite;
 import io.grape.client.internal.routing.Splitter;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
@@ -388,6 +390,49 @@ class UpdateScenario extends ClientFixture {
         }
         assertThat(applied).extracting(Received::group).containsExactly(destination);
         assertThat(applied.getFirst().operations()).containsExactly(upsert.shardKey(key));
+    }
+
+    @Test
+    void atomicViewNeverChangesShardKeysInSteps() {
+        cluster.table = ONE_GROUP;
+        cluster.maxMessageLength = MessageLimits.MAX_ENTRY_BYTES;
+        cluster.script = this::accept;
+        startNodes(1);
+        var definition = new CollectionDefinition(
+                WORDS.id() | ShardHash.BY_KEY_FLAG, "keyed", List.of(), WORDS.schema().sharding(Sharding.BY_KEY), 0);
+        // Together, these exceed a log entry.
+        List<ShardKey> keys = LongStream.range(0, 9_000)
+                .mapToObj(number -> ShardKey.of("k".repeat(1_000) + number))
+                .toList();
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
+            CollectionClient atomic = client.on(new CollectionInfo(definition, 0, 0, 0)).atomic();
+
+            assertThatThrownBy(() -> atomic.deleteShardKey(keys.getFirst())).hasMessageContaining("cannot be atomic");
+            assertThatThrownBy(() -> atomic.createShardKeys(keys)).hasMessageContaining("cannot be atomic");
+        }
+        assertThat(applied).isEmpty();
+    }
+
+    @Test
+    void largePlainWriteToTheOnlyGroupIsCompactUnlessItsPayloadsAreLarge() {
+        cluster.table = ONE_GROUP;
+        cluster.featureVersion = FeatureVersion.RELEASE_0_3;
+        cluster.maxMessageLength = MessageLimits.MAX_ENTRY_BYTES;
+        startNodes(1);
+        long[] ids = LongStream.range(0, 40_000).toArray();
+        List<Point> plain = LongStream.of(ids).mapToObj(id -> Point.of(id, new float[2])).toList();
+        Point wide = plain.getFirst().payload(Map.of("text", "x".repeat(2 * MessageLimits.PART_BYTES)));
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
+            assertThat(messagesOf(client, Update.upsert(plain))).containsExactly(Operation.NAMED_UPSERT);
+            assertThat(messagesOf(client, Update.delete(ids(ids)))).containsExactly(Operation.NAMED_DELETE);
+            assertThat(messagesOf(client, Update.upsert(wide))).containsExactly(Operation.UPDATE);
+        }
+    }
+
+    private static List<Operation> messagesOf(GrapeClient client, Update operation) {
+        return UpdateWrite.of(WORDS, List.of(operation), ONE_GROUP).split(new Splitter(client.router(), true)).stream()
+                .map(part -> part.request().view().operation())
+                .toList();
     }
 
     @Test

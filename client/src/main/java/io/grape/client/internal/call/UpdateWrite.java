@@ -9,6 +9,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record UpdateWrite(CollectionInfo collection, List<Update> operations, BitSet scope) implements Write {
     private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - Splitter.ENVELOPE_BYTES;
+    private static final int MAX_COMPACT_PAYLOAD_BYTES = MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
 
     /** A part that is not encoded yet. */
     private static final class Draft {
@@ -194,9 +196,8 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         RequestRouter router = splitter.router();
         UpdateWrite contents = new UpdateWrite(collection, List.copyOf(draft.operations), draft.shards);
         // The leader checks a compact message on its ingress thread, which a large payload would occupy for too long.
-        long vectorBytes =
-                (long) Updates.points(draft.operations.getFirst()).size() * collection.dimension() * Float.BYTES;
-        boolean isSmall = draft.bytes - vectorBytes <= MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
+        boolean isSmall = draft.bytes <= MAX_COMPACT_PAYLOAD_BYTES
+                || payloadBytes(draft.operations.getFirst()) <= MAX_COMPACT_PAYLOAD_BYTES;
         ClientRequest request = isSmall && splitter.allowsCompactMessages() ? contents.tryCompact(router) : null;
         if (request == null || request.view().length() > router.maxEntryBytes()) {
             request = contents.toUpdate(router, draft.bytes);
@@ -204,9 +205,15 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         return new Part(request.toGroup(group), draft.shards, contents);
     }
 
+    private static long payloadBytes(Update operation) {
+        return Updates.points(operation).stream()
+                .mapToLong(point -> Payloads.size(point.payload()))
+                .sum();
+    }
+
     /** Returns the compact message with the same effect, or null if there is none. */
     private @Nullable ClientRequest tryCompact(RequestRouter router) {
-        if (operations.size() > 1 || Updates.ids(operations.getFirst()).size() > router.maxPoints()) {
+        if (operations.size() > 1 || Updates.ids(operations.getFirst()).size() > router.maxWritePoints()) {
             return null;
         }
         return switch (operations.getFirst()) {

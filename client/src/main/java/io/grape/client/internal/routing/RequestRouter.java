@@ -128,6 +128,17 @@ public final class RequestRouter implements RequestResplitter {
         return Math.min(core.maxBatchPoints(), GroupSizeEncodingEncoder.numInGroupMaxValue());
     }
 
+    /** Returns the maximum points in a plain upsert or delete. Older nodes apply their limit even to an atomic one. */
+    public int maxWritePoints() {
+        return hasOneGroup() && core.featureVersion() >= FeatureVersion.RELEASE_0_3
+                ? GroupSizeEncodingEncoder.numInGroupMaxValue()
+                : maxPoints();
+    }
+
+    private boolean hasOneGroup() {
+        return table().soleOwner() != ShardTable.MULTIPLE_OWNERS;
+    }
+
     /** Returns the maximum size of a write that is sent as one message. */
     public int maxEntryBytes() {
         return Math.min(MessageLimits.MAX_ENTRY_BYTES, core.maxMessageLength());
@@ -222,14 +233,9 @@ public final class RequestRouter implements RequestResplitter {
     }
 
     private boolean fitsOneMessage(int points, long bytes) {
-        if (table().soleOwner() != ShardTable.MULTIPLE_OWNERS) {
-            // With one data group, a write that fits a log entry is atomic. Older nodes limit its points.
-            int maxPoints = core.featureVersion() >= FeatureVersion.RELEASE_0_3
-                    ? GroupSizeEncodingEncoder.numInGroupMaxValue()
-                    : maxPoints();
-            if (points <= maxPoints && bytes <= maxEntryBytes()) {
-                return true;
-            }
+        // With one data group, a write that fits a log entry is atomic.
+        if (hasOneGroup() && points <= maxWritePoints() && bytes <= maxEntryBytes()) {
+            return true;
         }
         return points == 1
                 || (points <= maxPoints() && bytes <= Math.min(MessageLimits.PART_BYTES, core.maxMessageLength()));
