@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.groups.Tuple;
@@ -138,7 +139,9 @@ class CollectionOperationsTest {
     @Test
     void largePagesAndRetrievalsAreComplete() {
         CollectionInfo collection = grape.client().createCollection("heavy", 2, Metric.DOT);
-        for (int i = 0; i < 6; i++) {
+        // More than the 16 MiB that the only group returns at a time.
+        long[] ids = LongStream.range(0, 18).map(i -> 17 - i).toArray();
+        for (int i = 0; i < ids.length; i++) {
             grape.client()
                     .bulk()
                     .upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, TestPayloads.ofLength(1 << 20)));
@@ -147,12 +150,12 @@ class CollectionOperationsTest {
                 grape.client().on(collection).scroll(ScrollRequest.all().limit(Integer.MAX_VALUE));
         assertThat(page.points())
                 .extracting(point -> point.payload().toString().length())
-                .hasSize(6)
+                .hasSize(ids.length)
                 .containsOnly(1 << 20);
         assertThat(page.nextOffset()).isNull();
-        assertThat(grape.client().on(collection).retrieve(RetrieveRequest.of(5, 4, 3, 2, 1)))
+        assertThat(grape.client().on(collection).retrieve(RetrieveRequest.of(ids)))
                 .extracting(Hit::id)
-                .isEqualTo(PointId.list(5, 4, 3, 2, 1));
+                .isEqualTo(PointId.list(ids));
     }
 
     @Test

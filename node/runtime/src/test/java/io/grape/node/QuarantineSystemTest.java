@@ -73,7 +73,10 @@ class QuarantineSystemTest {
             nodes.stop(absent);
             String file = corrupt(nodes.directoryOf(damaged));
 
-            assertIntact(client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+            // Reads rotate among the replicas, so one is not certain to reach the damaged leader.
+            for (int i = 0; i < 3; i++) {
+                assertIntact(client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+            }
             // A client with one endpoint prefers that node for reads that need no leader.
             try (GrapeClient nearby = GrapeClient.connect(ClientConfig.builder()
                     .endpoint(nodes.node(damaged).config().endpoint())
