@@ -101,7 +101,7 @@ public final class MigrationDriver implements PeriodicTask {
             PeerSender network) {
         this.groups = groups;
         this.cluster = cluster;
-        this.proposer = new MigrationProposer(proposer, network);
+        this.proposer = new MigrationProposer(proposer, network, groupId -> isHeld(groups.get(groupId)));
         this.peers = new MigrationPeers(groups, cluster, network);
         this.limits = limits;
 
@@ -501,6 +501,12 @@ public final class MigrationDriver implements PeriodicTask {
     private boolean hasCurrentFeatures(int groupId) {
         HostedGroup group = groups.get(groupId);
         return group != null && group.state().featureVersion() >= groups.metadata().state().featureVersion();
+    }
+
+    private static boolean isHeld(@Nullable HostedGroup group) {
+        return group != null
+                && group.groupId() != HostedGroups.METADATA
+                && group.state().writeHold().isActive();
     }
 
     private boolean isLeaderOf(int groupId) {

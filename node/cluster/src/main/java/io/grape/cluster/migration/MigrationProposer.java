@@ -17,6 +17,7 @@ import io.grape.store.migration.PurgeScan;
 import io.grape.store.ownership.OwnedShards;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -32,6 +33,7 @@ final class MigrationProposer {
 
     private final Proposer proposer;
     private final PeerSender network;
+    private final IntPredicate isHeld;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1 << 16);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MigrationCommandEncoder metadataEncoder = new MigrationCommandEncoder();
@@ -59,6 +61,15 @@ final class MigrationProposer {
     }
 
     MigrationProposer(Proposer proposer, PeerSender network) {
+        this(proposer, network, _ -> false);
+    }
+
+    /**
+     * @param isHeld tells whether a backup holds a group. Its commands then wait, because a change of ownership would
+     *     restart the backup. Chunks and purges change only hidden rows, so they continue.
+     */
+    MigrationProposer(Proposer proposer, PeerSender network, IntPredicate isHeld) {
+        this.isHeld = isHeld;
         this.proposer = proposer;
         this.network = network;
     }
@@ -75,7 +86,8 @@ final class MigrationProposer {
     }
 
     private boolean offer(int groupId, CommandBatch batch) {
-        boolean isOffered = batch.count > 0 && proposer.offer(groupId, batch.commands, batch.length);
+        boolean isOffered =
+                batch.count > 0 && !isHeld.test(groupId) && proposer.offer(groupId, batch.commands, batch.length);
         if (isOffered) {
             batch.clear();
         }

@@ -224,6 +224,23 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     }
 
     @Test
+    void holdOfABackupDelaysTheCutoverButNotTheCopy() {
+        start(3_000);
+        long hash = store(1).stateHash();
+        runUntil(() -> store(2).size() > 0);
+        long ownershipVersion = shards(2).ownershipVersion();
+        machines.forEach(machine -> machine.writeHold().begin(1, 0));
+        runUntil(() -> store(2).size() == 3_000);
+        run();
+        assertThat(shards(1).checkShard(SHARD)).isEqualTo(ErrorCode.OK);
+        assertThat(shards(2).ownershipVersion()).isEqualTo(ownershipVersion);
+
+        machines.forEach(machine -> machine.writeHold().release(1, 0));
+
+        assertFinishesIn(2, hash);
+    }
+
+    @Test
     void sealWaitsWhileTheIndexCatchesUp() {
         unindexedRows = 100_000;
         start(100);

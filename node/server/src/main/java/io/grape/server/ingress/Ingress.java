@@ -70,7 +70,7 @@ public record Ingress(
         tasks.add(new CatalogPropagator(groups, cluster, proposals));
 
         MigrationDriver migrations =
-                new MigrationDriver(groups, cluster, unlessHeld(proposals), limits, monitors.migrations(), network);
+                new MigrationDriver(groups, cluster, proposals, limits, monitors.migrations(), network);
         tasks.add(migrations);
 
         RebalanceController rebalance = new RebalanceController(
@@ -89,17 +89,6 @@ public record Ingress(
                 monitors.loads(),
                 clock,
                 context);
-    }
-
-    /** A change of ownership during a hold would restart the backup. */
-    private Proposer unlessHeld(Proposer proposals) {
-        return (groupId, command, length) -> {
-            HostedGroup group = groups.get(groupId);
-            boolean isHeld = groupId != HostedGroups.METADATA
-                    && group != null
-                    && group.state().writeHold().isActive();
-            return !isHeld && proposals.offer(groupId, command, length);
-        };
     }
 
     private PeriodicTask newGroupTask(HostedGroup group, Proposer proposals, long originNs, long checkIntervalNs) {
