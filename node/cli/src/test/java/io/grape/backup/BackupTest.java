@@ -15,6 +15,7 @@ import io.grape.client.collection.CountResult;
 import io.grape.client.collection.Position;
 import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.TextAnalysis;
@@ -378,6 +379,28 @@ class BackupTest {
     }
 
     @Test
+    void journalThatStaysFullGivesABackupThatIsMarkedAsNotOneInstant() {
+        fill("points", 0, 50);
+        assertThat(backUpWithFullJournal(1).isOneInstant()).isTrue();
+
+        Manifest manifest = backUpWithFullJournal(Integer.MAX_VALUE);
+
+        assertThat(manifest.isOneInstant()).isFalse();
+        assertRestores(manifest, "points");
+    }
+
+    private Manifest backUpWithFullJournal(int rejectedHolds) {
+        AtomicInteger holds = new AtomicInteger();
+        return new BackupWriter(client, repository(), CHUNK_BYTES, BackupListener.NONE, new Retries(_ -> {}))
+                .create(true, BackupInfo.UNKNOWN_CLUSTER, () -> {
+                    if (holds.getAndIncrement() < rejectedHolds) {
+                        throw new GrapeException(ErrorCode.STORAGE_FULL, "the journal is full");
+                    }
+                    return client.bulk().snapshot();
+                });
+    }
+
+    @Test
     void restoreContinuesAfterATimeout() {
         fill("points", 0, 50);
         Manifest manifest = backUp();
@@ -711,7 +734,7 @@ class BackupTest {
     }
 
     private static Manifest backUpUnpinned(BackupRepository repository) {
-        return writer(repository).create(false, BackupInfo.UNKNOWN_CLUSTER, false);
+        return writer(repository).create(false, BackupInfo.UNKNOWN_CLUSTER, null);
     }
 
     private static BackupWriter writer(BackupRepository repository) {

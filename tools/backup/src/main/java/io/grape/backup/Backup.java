@@ -39,7 +39,8 @@ public final class Backup {
 
     /**
      * Creates a backup that includes every write acknowledged before this call, and shows
-     * {@linkplain BackupInfo#isOneInstant one instant}. Transient errors are retried a few times.
+     * {@linkplain BackupInfo#isOneInstant one instant} if the cluster can pin its state.
+     * Transient errors are retried a few times.
      *
      * @param client a client whose key, if it has one, covers all collections
      * @throws io.grape.codecs.GrapeException if the cluster or the storage fails; the backup then stays incomplete

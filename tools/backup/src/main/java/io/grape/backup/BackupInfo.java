@@ -10,7 +10,8 @@ import java.util.Map;
  * @param collections the number of points by collection name
  * @param bytes size of its data, including that shared with other backups
  * @param addedBytes size of the data that this backup wrote
- * @param isOneInstant whether it shows one instant; false if the cluster was below feature version 3, or release 0.2.0 made it
+ * @param isOneInstant whether it shows one instant; false if the cluster was below feature version 3 or had a
+ *     full journal, or if release 0.2.0 made it
  */
 public record BackupInfo(String id, String clusterUid, Map<String, Long> collections, long bytes, long addedBytes, boolean isOneInstant) {
     /** Stands for the UID of a cluster in which a node, or the backup command, was of release 0.2.0. */

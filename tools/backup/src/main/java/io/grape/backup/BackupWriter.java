@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,17 +63,19 @@ final class BackupWriter {
         int featureVersion = retries.get(client::status).activeFeatureVersion();
         String clusterUid = retries.get(() -> awaitClusterUid(client));
         boolean canPin = featureVersion >= FeatureVersion.RELEASE_0_3 || !clusterUid.equals(BackupInfo.UNKNOWN_CLUSTER);
-        return create(isFull, clusterUid, canPin);
+        return create(isFull, clusterUid, canPin ? client.bulk()::snapshot : null);
     }
 
-    Manifest create(boolean isFull, String clusterUid, boolean canPin) {
+    /** @param snapshots pins the state of the cluster; null if it is too old for that */
+    Manifest create(boolean isFull, String clusterUid, @Nullable Supplier<ClusterSnapshot> snapshots) {
         // The marker comes first, so that a concurrent prune keeps the chunks of the parent.
         id = repository.begin(Instant.now());
         if (!isFull) {
             latestCollections(repository, clusterUid)
                     .forEach(entry -> storedRanges.put(entry.definition().id(), entry.ranges()));
         }
-        Manifest manifest = new Manifest(id, clusterUid, canPin, canPin ? copyOneInstant() : copyUnpinned());
+        Optional<List<Manifest.Entry>> pinned = snapshots == null ? Optional.empty() : copyOneInstant(snapshots);
+        Manifest manifest = new Manifest(id, clusterUid, pinned.isPresent(), pinned.orElseGet(this::copyUnpinned));
         repository.commit(manifest);
         return manifest;
     }
@@ -116,10 +120,19 @@ final class BackupWriter {
         }
     }
 
-    private List<Manifest.Entry> copyOneInstant() {
+    /** Returns nothing if a leader's journal stays full, so that it can serve reads but cannot append a hold. */
+    private Optional<List<Manifest.Entry>> copyOneInstant(Supplier<ClusterSnapshot> snapshots) {
         try {
-            return retries.repeatOn(code -> code == ErrorCode.COMPACTED, this::copySnapshot);
+            // A full node transfers its leadership if another replica can take it.
+            List<Manifest.Entry> entries = retries.repeatOn(
+                    code -> code == ErrorCode.COMPACTED || code == ErrorCode.STORAGE_FULL,
+                    () -> copySnapshot(snapshots));
+            return Optional.of(entries);
         } catch (GrapeException failure) {
+            if (failure.code() == ErrorCode.STORAGE_FULL) {
+                LOG.warn("The backup may not show one instant, because a journal is full: {}", failure.getMessage());
+                return Optional.empty();
+            }
             if (failure.code() != ErrorCode.COMPACTED) {
                 throw failure;
             }
@@ -131,9 +144,9 @@ final class BackupWriter {
         }
     }
 
-    private List<Manifest.Entry> copySnapshot() {
+    private List<Manifest.Entry> copySnapshot(Supplier<ClusterSnapshot> snapshots) {
         storedChunks = repository.chunkSizes();
-        try (ClusterSnapshot snapshot = retries.get(client.bulk()::snapshot)) {
+        try (ClusterSnapshot snapshot = retries.get(snapshots)) {
             List<Manifest.Entry> entries = new ArrayList<>();
             for (CollectionInfo collection : withoutStaging(snapshot.collections())) {
                 List<Manifest.Range> ranges = copy(collection, snapshot.rows(collection));

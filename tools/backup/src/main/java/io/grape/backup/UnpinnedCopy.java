@@ -13,7 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Follows the changing catalog of a cluster below feature version 3, which cannot pin its state.
+ * Follows the changing catalog of a cluster that cannot pin its state: it is below feature version 3, or has a full
+ * journal.
  *
  * @param catalog lists the collections
  * @param copy copies the latest rows of one
