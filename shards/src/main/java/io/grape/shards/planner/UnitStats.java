@@ -12,6 +12,7 @@ public final class UnitStats {
 
     private final double[] loads;
     private final long[] bytes;
+    private final boolean isKnownEven;
 
     /**
      * Creates statistics from copies of two arrays indexed by unit.
@@ -20,6 +21,10 @@ public final class UnitStats {
      * @param bytes size in bytes
      */
     public UnitStats(double[] loads, long[] bytes) {
+        this(loads, bytes, false);
+    }
+
+    private UnitStats(double[] loads, long[] bytes, boolean isKnownEven) {
         if (loads.length != bytes.length) {
             throw new IllegalArgumentException(
                     "array lengths differ: " + loads.length + " loads and " + bytes.length + " sizes");
@@ -31,6 +36,7 @@ public final class UnitStats {
         }
         this.loads = loads.clone();
         this.bytes = bytes.clone();
+        this.isKnownEven = isKnownEven;
     }
 
     /** Returns statistics with zero load and size for every unit. */
@@ -55,14 +61,20 @@ public final class UnitStats {
 
     /** Returns a copy with the same sizes and no load. */
     public UnitStats withoutLoad() {
-        return new UnitStats(new double[bytes.length], bytes);
+        return new UnitStats(new double[bytes.length], bytes, isKnownEven);
+    }
+
+    /** Returns a copy that never {@linkplain #hasUnevenSizes has uneven sizes}, whatever was measured. */
+    public UnitStats assumingEvenSizes() {
+        return new UnitStats(loads, bytes, true);
     }
 
     /** Returns whether the sizes differ so much that equal numbers of units do not mean equal amounts of data. */
     public boolean hasUnevenSizes() {
         LongSummaryStatistics sizes = Arrays.stream(bytes).summaryStatistics();
         double mean = sizes.getAverage();
-        return (double) sizes.getMax() > Math.max(MAX_EVEN_SIZE_RATIO * mean, mean + (double) MIN_UNEVEN_BYTES);
+        return !isKnownEven
+                && (double) sizes.getMax() > Math.max(MAX_EVEN_SIZE_RATIO * mean, mean + (double) MIN_UNEVEN_BYTES);
     }
 
     double[] sizes() {

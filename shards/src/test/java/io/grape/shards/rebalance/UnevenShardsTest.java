@@ -75,6 +75,18 @@ class UnevenShardsTest {
         assertThat(OversizedShard.find(new UnitStats(loads, bytes), 4, PlannerLimits.DEFAULT)).isEmpty();
     }
 
+    @Test
+    void evenShardsAreBalancedByCountWhileMostSizesAreUnreported() {
+        Arrays.fill(bytes, 0, 2, 100 * MIB);
+        UnitStats stats = new UnitStats(loads, bytes).assumingEvenSizes().withoutLoad();
+        ShardTable table = ShardTable.of(SHARDS, new ShardGroup(1, ShardGroup.NO_LEADER, List.of(1)));
+
+        ShardRebalancePlan plan = ShardRebalancePlan.of(table, GROUPS, List.of(), stats, PlannerLimits.DEFAULT);
+
+        assertThat(totals(plan.plan().after(), shard -> 1)).containsOnly(32);
+        assertThat(OversizedShard.find(stats, 4, PlannerLimits.DEFAULT)).isEmpty();
+    }
+
     private ShardRebalancePlan spreadFromOneGroup() {
         ShardTable table = ShardTable.of(SHARDS, new ShardGroup(1, ShardGroup.NO_LEADER, List.of(1)));
         return ShardRebalancePlan.of(table, GROUPS, List.of(), new UnitStats(loads, bytes), PlannerLimits.DEFAULT);

@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceAction;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
+import io.grape.model.schema.Sharding;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import io.grape.shards.planner.UnitStats;
@@ -241,7 +242,14 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     private ShardRebalancePlan plan(UnitStats shardStats) {
         ShardTable table = groups.router().table();
         return ShardRebalancePlan.of(
-                table, cluster.replicas().eligibleOwners(table), cluster.migrations(), shardStats, settings.limits());
+                table, cluster.replicas().eligibleOwners(table), cluster.migrations(), evenUnlessKeyed(shardStats), settings.limits());
+    }
+
+    /** Shards of hashed ids only appear uneven, while measurements lag behind an import, a move or an election. */
+    private UnitStats evenUnlessKeyed(UnitStats measured) {
+        boolean hasShardKeys = groups.metadata().state().catalog().all().stream()
+                .anyMatch(collection -> collection.schema().sharding() == Sharding.BY_KEY);
+        return hasShardKeys ? measured : measured.assumingEvenSizes();
     }
 
     private boolean startRun(List<RebalanceMove> plannedMoves, ShardRebalancePlan plan) {
@@ -319,7 +327,7 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
                         maxConcurrent,
                         etaEstimator.etaMs(run),
                         text,
-                        OversizedShard.find(stats.stats(), owners, settings.limits())),
+                        OversizedShard.find(evenUnlessKeyed(stats.stats()), owners, settings.limits())),
                 this::stagedBytes);
         return ErrorCode.OK;
     }
