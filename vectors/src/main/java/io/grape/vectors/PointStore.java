@@ -460,7 +460,7 @@ public final class PointStore implements AutoCloseable {
                     "a dense column supports one graph with a matching dimension: column=" + columnId + " hasGraph="
                             + (graph(columnId) != null) + " graphDimension=" + graphConfig.dimension());
         }
-        StoreRows vectors = new StoreRows(rows, column.column(), column.dense());
+        StoreRows vectors = new StoreRows(rows, column.column(), column.dense(), columns.contains(Column.SHARD_KEY));
         return GraphIndexer.open(this, () -> openGraph(columnId, graphConfig, vectors));
     }
 

@@ -6,6 +6,7 @@ import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
@@ -17,12 +18,14 @@ final class StoreRows implements RowVectors {
     private final RecordTable records;
     private final Column column;
     private final DenseVectors vectors;
+    private final boolean hasShardKeys;
 
-    StoreRows(RowTable table, Column column, DenseVectors vectors) {
+    StoreRows(RowTable table, Column column, DenseVectors vectors, boolean hasShardKeys) {
         this.table = table;
         this.records = table.files().rows();
         this.column = column;
         this.vectors = vectors;
+        this.hasShardKeys = hasShardKeys;
     }
 
     @Override
@@ -39,6 +42,11 @@ final class StoreRows implements RowVectors {
     @Override
     public boolean hasVector(int row) {
         return vectors.has(row);
+    }
+
+    @Override
+    public boolean isKeyRecord(int row) {
+        return hasShardKeys && RowPosition.isKeyRecord(records.get(row, StoreFiles.ID_HIGH));
     }
 
     @HotPath

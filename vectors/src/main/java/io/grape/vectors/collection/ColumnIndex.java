@@ -7,6 +7,8 @@ import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.RowPosition;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.DenseVectors;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -30,6 +32,11 @@ final class ColumnIndex {
     private volatile IndexState state;
     private volatile boolean checkpointRequested;
     private boolean backlogWarningLogged;
+
+    /** Number of key records among the first {@link #examinedRows} rows. Only the builder thread writes either. */
+    private volatile int keyRecords;
+
+    private int examinedRows;
 
     ColumnIndex(PointStore store, Column column, IndexConfig config, Consumer<VectorsException> corruptionHandler) {
         this.column = column;
@@ -106,7 +113,7 @@ final class ColumnIndex {
             return graphIndexer.backlog();
         }
         long rows = store.rowCount();
-        return config.enabled() && rows >= config.minRows() ? rows : 0;
+        return config.enabled() && rows - keyRecords >= config.minRows() ? rows : 0;
     }
 
     /** Returns whether the writer should wait for indexing to catch up. */
@@ -230,7 +237,7 @@ final class ColumnIndex {
         try {
             GraphIndexer graphIndexer = indexer;
             if (graphIndexer == null) {
-                if (store.rowCount() < config.minRows()) {
+                if (!hasEnoughPoints()) {
                     return 0;
                 }
                 graphIndexer = openIndexer();
@@ -245,6 +252,25 @@ final class ColumnIndex {
             suspendIfOutOfSpace(e);
             return 0;
         }
+    }
+
+    /** Key records do not count, because a graph that began with only those would have no vectors for its centroid. */
+    private boolean hasEnoughPoints() {
+        int records = keyRecords;
+        if (store.rowCount() - records < config.minRows()) {
+            return false;
+        }
+        if (!store.columns().contains(Column.SHARD_KEY)) {
+            return true;
+        }
+        try (StoreView view = store.newView()) {
+            int end = view.begin().rowCount();
+            for (; examinedRows < end && examinedRows - records < config.minRows(); examinedRows++) {
+                records += RowPosition.isKeyRecord(view.idHigh(examinedRows)) ? 1 : 0;
+            }
+        }
+        keyRecords = records;
+        return examinedRows - records >= config.minRows();
     }
 
     /**

@@ -24,15 +24,20 @@ final class QuantizationTransform {
     }
 
     /**
-     * Returns the mean of training rows spread evenly below {@code end}.
+     * Returns the mean of training rows spread evenly below {@code end}. The next point replaces a key record.
      * Outliers are excluded, because a single one could
      * shift the centroid so far that all other rows get nearly identical codes.
      */
     static float[] mean(RowVectors rows, GraphConfig config, int end) {
         BitSet included = new BitSet();
+        long rowCount = rows.rowCount();
+        int row = -1;
         for (long i = 0; i < config.trainingRows(); i++) {
-            int row = (int) (i * end / config.trainingRows());
-            included.set(row, rows.hasVector(row));
+            row = Math.max(row + 1, (int) (i * end / config.trainingRows()));
+            while (row < rowCount && rows.isKeyRecord(row)) {
+                row++;
+            }
+            included.set(row, row < rowCount && rows.hasVector(row));
         }
         // Do not center inverted rows: their codes must preserve the norm.
         if (rows.metric() == Metric.DOT || included.isEmpty()) {

@@ -34,6 +34,11 @@ public interface RowVectors {
         return true;
     }
 
+    /** Returns whether a row is the record of a shard key instead of a point. */
+    default boolean isKeyRecord(int row) {
+        return false;
+    }
+
     /** Returns the size of a padded vector. */
     int strideBytes();
 

@@ -32,6 +32,11 @@ public final class RowPosition {
     private long idLow;
     private long keyPrefix;
 
+    /** Returns whether the high half of a stored id is that of a key record, in a store with shard keys. */
+    public static boolean isKeyRecord(long storedHigh) {
+        return (storedHigh & ~PREFIX_MASK) == 0;
+    }
+
     /** Sets all parts, which are initially 0, and returns this position. */
     @HotPath
     public RowPosition set(long section, long idHigh, long idLow, long keyPrefix) {
