@@ -5,22 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.cluster.recovery.ClusterRecovery;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.checkpoint.StateCapture;
+import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.recovery.StoredCheckpoints;
 import io.grape.store.state.StateCodec;
 import io.grape.store.state.StateLimits;
-import io.grape.store.testing.EmptyStore;
+import io.grape.store.storage.MappedStore;
+import io.grape.store.storage.StoreFactory;
 import io.grape.store.testing.IgnoredReplies;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Row;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,19 +58,29 @@ class RecoverDuringMigrationTest {
                         .save());
     }
 
+    /** Every group has rows of the shard, as many as its id. They are hidden unless it owns the shard. */
     private void checkpoint(int groupId, long index, OwnedShards shards) {
-        checkpoint(
-                groupId,
-                index,
-                new DataStateMachine((_, _) -> new EmptyStore(), new IgnoredReplies(), StateLimits.INITIAL, shards)
-                        .save());
+        Path parent = StoredCheckpoints.directories(data, groupId).collections();
+        StoreFactory stores = (id, columns) -> new MappedStore(
+                PointStore.open(PointStoreConfig.of(parent.resolve(Integer.toString(id)), columns, 8 << 20)));
+        try (var machine = new DataStateMachine(stores, new IgnoredReplies(), StateLimits.INITIAL, shards)) {
+            machine.setCatalog(new CatalogEntry(7, 2, List.of(CollectionDefinition.of(1, "points", 2, Metric.DOT))));
+            PointStore points = MappedStore.of(machine.catalog().byId(1).store()).points();
+            LongStream.iterate(0, id -> id + 1)
+                    .filter(id -> BEFORE.shardOf(1, 0, id) == 2)
+                    .limit(groupId)
+                    .forEach(id -> points.put(new Row().reset(0, id, 1)));
+            points.publish();
+            var section = new StoreSection(1, 0, points.captureManifest(index), new int[0][]);
+            checkpoint(groupId, index, machine.save(), section);
+        }
     }
 
-    private void checkpoint(int groupId, long index, byte[] state) {
+    private void checkpoint(int groupId, long index, byte[] state, StoreSection... stores) {
         DirectBuffer members = ConfigurationCodec.encode(Membership.ofVoters(List.of(1)));
         byte[] membership = new byte[members.capacity()];
         members.getBytes(0, membership);
-        StoredCheckpoints.write(data, new StateCapture(groupId, index, 1, membership, state, List.of()));
+        StoredCheckpoints.write(data, new StateCapture(groupId, index, 1, membership, state, List.of(stores)));
     }
 
     @ParameterizedTest(name = "source has released it: {0}, destination has it: {1}")
@@ -71,17 +90,19 @@ class RecoverDuringMigrationTest {
         checkpoint(2, 100, new OwnedShards(2, isReceived ? AFTER : BEFORE));
         Path target = directory.resolve("recovered");
 
-        assertThat(ClusterRecovery.recover(data, Optional.empty(), target, 1)
-                        .losses()
-                        .problems())
-                .hasSize(problems);
+        ClusterRecovery.Result result = ClusterRecovery.recover(data, Optional.empty(), target, 1);
 
+        assertThat(result.losses().problems()).hasSize(problems);
+        assertThat(result.losses().uncertainPoints()).isZero();
         assertThat(ClusterState.decodeShardTable(commands(target, 0)).groupOf(2))
                 .isEqualTo(owner);
         for (int groupId = 1; groupId <= 2; groupId++) {
             var shards = new OwnedShards(groupId, BEFORE);
             shards.load(commands(target, groupId));
             assertThat(shards.owns(2)).isEqualTo(groupId == owner);
+            assertThat(result.checkpoints().get(groupId).points())
+                    .as("hidden rows are not recovered")
+                    .isEqualTo(groupId == owner && problems == 0 ? groupId : 0);
         }
     }
 

@@ -76,7 +76,8 @@ final class RecoveredStore {
         try (var salvage = new StoreSalvage(source.directory(), source.manifest())) {
             losses = salvage.forEachPoint(this::put);
         }
-        if (hasShardKeys()) {
+        // A hidden shard may lack key records that were purged or have yet to arrive.
+        if (hasShardKeys() && losses.total() > 0) {
             restoreKeyRecords();
         }
         points.publish();

@@ -7,9 +7,15 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
+import io.grape.shards.ShardHash;
 import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.store.admission.WriteValidator;
@@ -305,6 +311,35 @@ class InPlaceMigrationTest extends MigrationDriverTest {
         runUntil(() -> proposals.addAll(delayed) && migration().isFinished());
 
         assertFinishesIn(2, hash);
+    }
+
+    @Test
+    void keyMovesWithItsRecordAndTheIdsOfItsPoints() {
+        fill(directory, List.of(SHARD), 0, 256L << 20);
+        int id = 2 | ShardHash.BY_KEY_FLAG;
+        CollectionSchema schema = machines.get(1).catalog().byId(1).schema().sharding(Sharding.BY_KEY);
+        var catalog = new CatalogEntry(8, 3, List.of(new CollectionDefinition(id, "keyed", List.of(), schema, 8)));
+        machines.subList(1, 3).forEach(machine -> machine.setCatalog(catalog));
+        StoredIds ids = LongStream.range(0, 10_000)
+                .mapToObj(n -> new StoredIds(ShardKey.of("key" + n)))
+                .filter(key -> shards(1).shardOf(id, key.keyRecord().high(), 0) == SHARD)
+                .findFirst()
+                .orElseThrow();
+        CollectionStore source = groups.get(1).data().catalog().byId(id).store();
+        source.put(new Row().reset(ids.keyRecord().high(), 0, 1).putOpaque(Column.SHARD_KEY, ids.key().toBytes()));
+        for (PointId point : List.of(PointId.of(7), new PointId(7, 7))) {
+            source.put(new Row()
+                    .reset(ids.of(point).high(), ids.of(point).low(), 1)
+                    .putOpaque(Column.KEYED_ID, new KeyedId(ids.key(), point).toBytes()));
+        }
+        source.publish();
+        long hash = source.stateHash();
+
+        moveTo(2);
+        runUntil(() -> migration().isFinished());
+
+        assertThat(groups.get(2).data().catalog().byId(id).store().stateHash()).isEqualTo(hash);
+        assertThat(source.size()).isZero();
     }
 
     @Test

@@ -27,6 +27,25 @@ class RecoveredStoreTest {
     private static final StoredIds ACME = new StoredIds(ShardKey.of("acme"));
 
     @Test
+    void purgedKeyRecordOfAnIntactStoreIsNotRebuilt(@TempDir Path directory) {
+        Path source = directory.resolve("source");
+        StoreImage image;
+        try (PointStore store = PointStore.open(PointStoreConfig.of(source, COLUMNS, 8 << 20))) {
+            PointId id = PointId.of(1);
+            store.put(new Row()
+                    .reset(ACME.of(id).high(), id.low(), 2)
+                    .putOpaque(Column.KEYED_ID, new KeyedId(ACME.key(), id).toBytes()));
+            store.publish();
+            image = new StoreImage(source, store.captureManifest(1));
+        }
+
+        RecoveredStore recovered = RecoveredStore.create(directory.resolve("target"), COLUMNS, image);
+        try (PointStore points = recovered.points()) {
+            assertThat(points.size()).isOne();
+        }
+    }
+
+    @Test
     void damagedKeyRecordIsRebuiltAndALostPointIsNamedWithItsKey(@TempDir Path directory) throws IOException {
         Path source = directory.resolve("source");
         StoreImage image;

@@ -14,10 +14,12 @@ import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
 import io.grape.store.state.StateLimits;
+import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.StoreFactory;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Row;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -170,6 +172,27 @@ class GroupDigestsTest {
         runCheck(task, 5 * INTERVAL_NS);
         assertThat(diverged.digests.mismatches()).isEqualTo(1);
         assertThat(diverged.digests.differsFromLeader()).isFalse();
+    }
+
+    @Test
+    void hiddenRowsAreInNoDigest() {
+        start();
+        Replica leader = replicas.getFirst();
+        ConsistencyCheckTask task = leaderTask(leader);
+        task.doWork(0);
+        runCheck(task, INTERVAL_NS);
+        ShardContents before = leader.digests.contents();
+
+        CollectionStore store = leader.machine.catalog().byId(1).store();
+        LongStream.range(0, POINTS).filter(id -> !isOwned(id)).forEach(id -> store.put(new Row().reset(0, id, 1)));
+        store.publish();
+        runCheck(task, 3 * INTERVAL_NS);
+
+        ShardContents after = leader.digests.contents();
+        assertThat(after.index()).isGreaterThan(before.index());
+        assertThat(after.digests()).isEqualTo(before.digests());
+        assertThat(after.bytes()).isEqualTo(before.bytes());
+        assertThat(replicas.getLast().digests.mismatches()).isZero();
     }
 
     private void runCheck(ConsistencyCheckTask task, long nowNs) {
