@@ -17,6 +17,7 @@ import io.grape.store.request.ResponseSender;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.StoreView;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
@@ -72,12 +73,13 @@ final class SearchHandler implements ReadHandler {
                 return code;
             }
             options.parameters().share(ownership.share(collection.schema()));
+            RowFilter visible = ownership.searchFilter(collection, view, meter);
             Hits results = view.search(
                     Objects.requireNonNull(collection.defaultColumn()),
                     message,
                     vectorOffset,
                     search.k(),
-                    options.parameters().meter(meter).filter(ownership.searchFilter(collection, view, meter)));
+                    options.parameters().meter(meter).filter(visible));
             meter.trace().setSearchPlan(results);
             ownership.recordSearches(1);
             if (request.operation() == Operation.SEARCH) {
@@ -85,7 +87,8 @@ final class SearchHandler implements ReadHandler {
                 return ErrorCode.OK;
             }
             namedReply.begin(reply, request, group.groupId(), index, ownership);
-            code = namedReply.putHits(request, collection, view, results, meter);
+            long points = visible == null ? view.size() : visible.estimate();
+            code = namedReply.putHits(request, collection, view, points, results, meter);
             if (code == ErrorCode.OK) {
                 replies.send(search.sessionId(), reply, namedReply.length());
             }

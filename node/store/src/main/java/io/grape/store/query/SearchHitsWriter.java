@@ -62,11 +62,12 @@ final class SearchHitsWriter {
 
     /** Completes the reply, or rejects the request if the payloads are too large. */
     @HotPath
-    ErrorCode putHits(RequestView request, Collection collection, StoreView view, Hits results, WorkMeter meter) {
+    ErrorCode putHits(
+            RequestView request, Collection collection, StoreView view, long points, Hits results, WorkMeter meter) {
         boolean withPayload = request.decode(search).withPayload() == BooleanType.TRUE;
         int bodyOffset = reply.limit() + QueryReplyEncoder.bodyHeaderLength();
         SearchHitsEncoder.HitsEncoder hits = body.wrapAndApplyHeader(reply.buffer(), bodyOffset, header)
-                .points(view.size())
+                .points(points)
                 .scanned(results.scannedRows())
                 .visited(results.visitedRows())
                 .ef(results.ef())

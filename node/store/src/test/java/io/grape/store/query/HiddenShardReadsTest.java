@@ -15,11 +15,13 @@ import io.grape.codecs.sbe.GroupMigrationCommandEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NamedSearchEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.SearchBatchEncoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.codecs.sbe.SearchHitsDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
@@ -121,6 +123,16 @@ class HiddenShardReadsTest {
 
         var found = new SearchReplyDecoder().wrapAndApplyHeader(reply, 0, replyHeader);
         assertThat(found.hits().count()).isEqualTo(visibleIds.size());
+    }
+
+    @Test
+    void planOfANamedSearchOmitsHiddenRows() {
+        var search = new NamedSearchEncoder().wrapAndApplyHeader(request, 0, header);
+        search.collectionId(1).k(1).scoreLimit(Float.NaN).putVector(ORIGIN, 0, ORIGIN.length);
+        execute(new SearchHandler(context, node), search.limit());
+
+        var found = new SearchHitsDecoder().wrapAndApplyHeader(new UnsafeBuffer(body()), 0, replyHeader);
+        assertThat(found.points()).isEqualTo(visibleIds.size());
     }
 
     @Test
