@@ -43,6 +43,7 @@ final class MappedView implements StoreView {
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
     private final Int2ObjectHashMap<Searcher> searchers = new Int2ObjectHashMap<>();
+    private final LiveIdCursors idCursors = new LiveIdCursors();
     private @Nullable Arena scorerArena;
     private StoredColumn[] columns = {};
     private boolean isActive;
@@ -287,17 +288,10 @@ final class MappedView implements StoreView {
     @Override
     public RowCursor ascendingIds(long fromHigh, long fromLow, long lastHigh, WorkMeter meter) {
         requireActive();
-        RowCursor all = store.idOrder().cursor(rowCount, fromHigh, fromLow, meter);
+        RowCursor live = idCursors.open(this, store.idOrder(), fromHigh, fromLow, lastHigh, meter);
         return () -> {
             requireActive();
-            int row = all.next();
-            while (row != NO_ROW && Long.compareUnsigned(idHigh(row), lastHigh) <= 0) {
-                if (isLive(row)) {
-                    return row;
-                }
-                row = all.next();
-            }
-            return NO_ROW;
+            return live.next();
         };
     }
 

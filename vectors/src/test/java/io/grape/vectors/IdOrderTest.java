@@ -20,6 +20,40 @@ class IdOrderTest {
     private static final int ROWS = (1 << 18) + 5_000;
 
     @Test
+    void deletingARangeFromItsStartSkipsEachDeletedRowOnce(@TempDir Path directory) {
+        int step = 2_000;
+        int rows = 5 * step;
+        PointStoreConfig config =
+                new PointStoreConfig(directory, List.of(), 1 << 17, 1 << 20, 1L << 30, 2 * ROWS, _ -> Long.MAX_VALUE);
+        try (PointStore store = PointStore.open(config)) {
+            Row row = new Row();
+            for (int id = 0; id <= rows; id++) {
+                store.put(row.reset(0, id, 1));
+            }
+            long beforeDeletes = store.writerView().sequence();
+            assertThat(firstId(store.writerView(), WorkMeter.UNLIMITED)).isZero();
+            for (int end = step; end <= rows; end += step) {
+                for (int id = end - step; id < end; id++) {
+                    store.delete(0, id);
+                }
+                int[] steps = {0};
+                assertThat(firstId(store.writerView(), _ -> steps[0]++)).isEqualTo(end);
+                assertThat(steps[0]).isLessThan(step + 200);
+            }
+
+            StoreView earlier = store.writerView();
+            assertThat(earlier.rewindTo(beforeDeletes)).isTrue();
+            assertThat(firstId(earlier, WorkMeter.UNLIMITED)).isZero();
+            store.put(row.reset(0, 7, 2));
+            assertThat(firstId(store.writerView(), WorkMeter.UNLIMITED)).isEqualTo(7);
+        }
+    }
+
+    private static long firstId(StoreView view, WorkMeter meter) {
+        return view.idLow(view.ascendingIds(0, 0, meter).next());
+    }
+
+    @Test
     void pageCostsLittleOnceRunsAreBuiltDespiteCancellation(@TempDir Path directory) {
         long[] ids = new Random(1).longs(ROWS, 0, Long.MAX_VALUE).toArray();
         PointStoreConfig config =

@@ -153,10 +153,11 @@ final class UpdateTask implements EntryTask {
     /** Replicas number their rows differently, but agree on the order of ids. */
     private void addFirstPoints(StoredIds key, int maxPoints) {
         StoreView view = collection.store().writerView();
-        RowCursor cursor = view.ascendingIds(key.keyRecord().high(), 1, WorkMeter.UNLIMITED);
+        long prefix = key.keyRecord().high();
+        RowCursor cursor = view.ascendingIds(prefix + 1, 0, prefix | ~StoredIds.PREFIX_MASK, WorkMeter.UNLIMITED);
         for (int count = 0; count < maxPoints; count++) {
             int row = cursor.next();
-            if (row == StoreView.NO_ROW || !key.contains(view.idHigh(row))) {
+            if (row == StoreView.NO_ROW) {
                 break;
             }
             candidateRows.add(row);
