@@ -1,6 +1,9 @@
 package io.grape.model.key;
 
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The shard keys that a request reads or writes. Immutable. */
 public sealed interface ShardKeySelector {
@@ -26,5 +29,22 @@ public sealed interface ShardKeySelector {
      * @param target the preferred key
      * @param fallback the key to use if the target does not exist
      */
-    record WithFallback(ShardKey target, ShardKey fallback) implements ShardKeySelector {}
+    record WithFallback(ShardKey target, ShardKey fallback) implements ShardKeySelector {
+        /**
+         * Returns the key to use. The fallback is looked up only if the target does not exist.
+         *
+         * @throws ModelException with {@code UNKNOWN_SHARD_KEY} if neither exists
+         */
+        public ShardKey choose(Predicate<ShardKey> exists) {
+            if (exists.test(target)) {
+                return target;
+            }
+            if (exists.test(fallback)) {
+                return fallback;
+            }
+            throw new ModelException(
+                    ErrorCode.UNKNOWN_SHARD_KEY,
+                    "Neither shard key " + target + " nor its fallback " + fallback + " exists; create one of them");
+        }
+    }
 }

@@ -43,8 +43,8 @@ public final class KeyedWrites {
         List<Update> result = new ArrayList<>(operations.size());
         for (Update operation : operations) {
             if (Updates.shardKeys(operation) instanceof ShardKeySelector.WithFallback keys) {
-                boolean hasTarget = known.computeIfAbsent(keys.target(), exists::test);
-                result.add(Updates.unkeyed(operation).shardKey(hasTarget ? keys.target() : keys.fallback()));
+                ShardKey chosen = keys.choose(key -> known.computeIfAbsent(key, exists::test));
+                result.add(Updates.unkeyed(operation).shardKey(chosen));
             } else {
                 result.add(operation);
             }

@@ -27,8 +27,8 @@ final class KeyResolver {
     /** Replaces a selector with a fallback by one of its keys. The fallback's group is not needed if the target exists. */
     @Nullable
     ShardKeySelector resolve(@Nullable ShardKeySelector selector) {
-        if (selector instanceof ShardKeySelector.WithFallback(ShardKey target, ShardKey fallback)) {
-            return resolved.computeIfAbsent(selector, absent -> ShardKeySelector.of(exists(target) ? target : fallback));
+        if (selector instanceof ShardKeySelector.WithFallback keys) {
+            return resolved.computeIfAbsent(selector, absent -> ShardKeySelector.of(keys.choose(this::exists)));
         }
         return selector;
     }

@@ -45,7 +45,6 @@ public final class ApiException extends RuntimeException {
                     BATCH_TOO_LARGE,
                     WRITE_TOO_EXPENSIVE,
                     FILTER_TOO_WIDE,
-                    UNKNOWN_SHARD_KEY,
                     SHARD_KEY_EXISTS,
                     EMPTY_BATCH,
                     MESSAGE_TOO_LARGE,
@@ -67,6 +66,11 @@ public final class ApiException extends RuntimeException {
                 new ApiException(
                         404,
                         "Not found: " + text.replaceFirst("point (\\S+) does not exist", "No point with id $1 found"));
+            // Qdrant answers 404 only if both a target and its fallback are missing.
+            case UNKNOWN_SHARD_KEY ->
+                text.startsWith("Neither ")
+                        ? new ApiException(404, "Not found: " + text)
+                        : new ApiException(400, "Bad request: " + text);
             case TIMED_OUT -> new ApiException(408, "Timeout: " + text);
             case COLLECTION_EXISTS -> new ApiException(409, "Wrong input: " + text);
             case VERSION_MISMATCH -> new ApiException(412, "Precondition failed: " + text);
