@@ -146,7 +146,7 @@ public final class UpdateBatches {
     public static List<Update> decode(byte[] body) {
         return parse(body, 0, body.length)
                 .valueStream()
-                .map(UpdateRequests::decode)
+                .map(operation -> UpdateRequests.nativeOperation(Input.of(operation)))
                 .toList();
     }
 

@@ -82,6 +82,13 @@ public final class UpdateRequests {
     }
 
     private static Update operation(Input tagged) {
+        // This would bypass the bounded steps in which a client deletes a key.
+        tagged.refuse("change_shard_key", "create or delete the shard key in a request of its own");
+        return nativeOperation(tagged);
+    }
+
+    /** Also accepts the operations that exist only in the native protocol. */
+    static Update nativeOperation(Input tagged) {
         // Decoding comes first, so that the checks can rely on the types.
         Update update = UpdateCodec.update(tagged);
         checkNothingIgnored(tagged);
