@@ -61,6 +61,11 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts nodes without waiting for a leader. A secured cluster has a key per role in {@code directory/keys}. */
     public static TestCluster start(Path directory, int size, boolean secured) {
+        return start(directory, size, 3, secured);
+    }
+
+    /** Starts nodes whose data groups have at most the given number of replicas. */
+    public static TestCluster start(Path directory, int size, int replicas, boolean secured) {
         TestCluster cluster = new TestCluster();
         try {
             Path keysFile = secured ? cluster.createKeys(directory.resolve("keys")) : null;
@@ -73,11 +78,11 @@ public final class TestCluster implements AutoCloseable {
                         directory.resolve("node" + id + ".yaml"),
                         """
         node: {id: %d}
-        cluster: {members: [%s]}
+        cluster: {members: [%s], replicas: %d}
         data: {directory: '%s'}
         journal: {segment-mib: 16}
         http: {enabled: false}
-        """.formatted(id, members, directory.resolve("data" + id))
+        """.formatted(id, members, replicas, directory.resolve("data" + id))
                                 + (secured ? "security: {keys-file: '" + keysFile + "'}" : ""));
                 cluster.nodes.add(GrapeNode.launch(NodeConfigFile.load(file, Map.of())));
                 cluster.gateways.add(Gateway.start(GatewaySettings.loopback(), cluster.host(id)));
