@@ -254,7 +254,8 @@ public final class ChangeFeed {
             KeyedId point = row.keyedId();
             if (key != null) {
                 keys.add(Update.KeyChange.CREATE_IF_ABSENT.shardKey(key));
-                shards.set(router.table().shardOf(request.collectionId(), row.id().high(), 0));
+                shards.set(
+                        router.table().shardOf(request.collectionId(), row.id().high(), 0));
             } else if (point != null) {
                 points.add(new Hit(point.id(), 0, 1, Payloads.empty(), Map.of(), null, point.key()));
             } else {

@@ -95,7 +95,8 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withConsistency(Consistency level) {
-        return with(new ReadOptions(Objects.requireNonNull(level, "level"), options.node(), options.heapListener(), options.shardKeys()));
+        return with(new ReadOptions(
+                Objects.requireNonNull(level, "level"), options.node(), options.heapListener(), options.shardKeys()));
     }
 
     /**
@@ -257,7 +258,9 @@ public final class CollectionClient {
         return () -> Stream.iterate(
                         readPage(request, null),
                         Objects::nonNull,
-                        page -> page.size() > request.limit() ? readPage(request, page.getLast().position()) : null)
+                        page -> page.size() > request.limit()
+                                ? readPage(request, page.getLast().position())
+                                : null)
                 .flatMap(page -> page.stream().limit(request.limit()))
                 .map(hit -> hit.toHit(request.withVectors()))
                 .iterator();

@@ -1,10 +1,5 @@
 package io.grape.client;
 
-import java.util.Map;
-import java.util.ArrayList;
-import io.grape.model.key.ShardKey;
-import io.grape.model.key.StoredIds;
-import io.grape.model.PointId;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
@@ -15,11 +10,16 @@ import io.grape.client.internal.routing.RequestValidator;
 import io.grape.client.internal.routing.Splitter;
 import io.grape.codecs.GrapeException;
 import io.grape.model.Point;
+import io.grape.model.PointId;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -84,37 +84,41 @@ public final class SequencedWrites {
     public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, List<Point> points, long sequence) {
         Update upsert = Update.upsert(points);
         return update(collection, List.of(upsert), Updates.ids(upsert), sequence);
-}
+    }
 
-/**
- * Inserts or replaces points under shard keys of one group atomically, and creates the keys that do not exist. Behaves
- * like the overload for a list of points, except that {@link WriteResult#changed} also counts the new keys.
- *
- * @param points at least one point, by shard key
- * @return a future that completes when the write is committed
- */
-public CompletableFuture<WriteResult> upsertAsync(CollectionInfo collection, Map<ShardKey, List<Point>> points, long sequence) {
-List<Update> operations = new ArrayList<>();
-List<PointId> keyRecords = new ArrayList<>();
-points.forEach((key, owned) -> {
-operations.add(Update.KeyChange.CREATE_IF_ABSENT.shardKey(key));
-operations.add(Update.upsert(owned).shardKey(key));
-keyRecords.add(new StoredIds(key).keyRecord());
-});
-return update(collection, operations, keyRecords, sequence);
-}
+    /**
+     * Inserts or replaces points under shard keys of one group atomically, and creates the keys that do not exist. Behaves
+     * like the overload for a list of points, except that {@link WriteResult#changed} also counts the new keys.
+     *
+     * @param points at least one point, by shard key
+     * @return a future that completes when the write is committed
+     */
+    public CompletableFuture<WriteResult> upsertAsync(
+            CollectionInfo collection, Map<ShardKey, List<Point>> points, long sequence) {
+        List<Update> operations = new ArrayList<>();
+        List<PointId> keyRecords = new ArrayList<>();
+        points.forEach((key, owned) -> {
+            operations.add(Update.KeyChange.CREATE_IF_ABSENT.shardKey(key));
+            operations.add(Update.upsert(owned).shardKey(key));
+            keyRecords.add(new StoredIds(key).keyRecord());
+        });
+        return update(collection, operations, keyRecords, sequence);
+    }
 
-private CompletableFuture<WriteResult> update(CollectionInfo collection, List<Update> operations, List<PointId> routingIds, long sequence) {
-for (Update operation : operations) {
-Updates.checkSharding(operation, collection.schema());
-Updates.checkVectors(operation, collection.schema());
-}
+    private CompletableFuture<WriteResult> update(
+            CollectionInfo collection, List<Update> operations, List<PointId> routingIds, long sequence) {
+        for (Update operation : operations) {
+            Updates.checkSharding(operation, collection.schema());
+            Updates.checkVectors(operation, collection.schema());
+        }
         List<Splitter.Slice> owners = new Splitter(router, false).byOwner(collection.id(), routingIds);
         RequestValidator.checkOneGroup(owners.size() == 1);
         // Never a compact message: a replay, perhaps after an upgrade, must have the type of the recorded outcome.
         ClientRequest request = new UpdateWrite(
                         collection, operations, owners.getFirst().shards())
-                .toUpdate(router, operations.stream().mapToLong(UpdateBatches::maxSize).sum());
+                .toUpdate(
+                        router,
+                        operations.stream().mapToLong(UpdateBatches::maxSize).sum());
         return router.callSequenced(request.toGroup(owners.getFirst().groupId()), sequence);
     }
 

@@ -189,7 +189,8 @@ public final class ReplyFrames {
     }
 
     /** Encodes a listing in which every collection has 5 points. */
-    public static synchronized byte[] collections(long sessionId, long correlationId, List<CollectionDefinition> definitions) {
+    public static synchronized byte[] collections(
+            long sessionId, long correlationId, List<CollectionDefinition> definitions) {
         MutableDirectBuffer buffer = new ExpandableArrayBuffer();
         CollectionsReplyEncoder encoder = new CollectionsReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, HEADER)
@@ -201,9 +202,7 @@ public final class ReplyFrames {
         definitions.forEach(definition -> entries.next()
                 .collectionId(definition.id())
                 .points(5)
-                .definition(new String(
-                        CatalogCodec.encodeDefinition(definition),
-                        StandardCharsets.UTF_8)));
+                .definition(new String(CatalogCodec.encodeDefinition(definition), StandardCharsets.UTF_8)));
         return toFrame(buffer, encoder.automaticIndexes("").limit());
     }
 

@@ -256,16 +256,20 @@ class UpdateScenario extends ClientFixture {
         var definition = new CollectionDefinition(
                 ShardHash.BY_KEY_FLAG | 7, "tenants", List.of(), WORDS.schema().sharding(Sharding.BY_KEY), 1);
         ShardKey key = ShardKey.of("acme");
-        int shard = TABLE.shardOf(definition.id(), new StoredIds(key).keyRecord().high(), 0);
+        int shard =
+                TABLE.shardOf(definition.id(), new StoredIds(key).keyRecord().high(), 0);
         try (GrapeClient client = connect(config -> {})) {
             cluster.script = (node, request) -> {
                 if (request.templateId() != ListCollectionsDecoder.TEMPLATE_ID) {
                     accept(node, request);
                     return;
                 }
-                var list = new ListCollectionsDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
+                var list = new ListCollectionsDecoder()
+                        .wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
                 if (list.groupId() == 0) {
-                    node.reply(request, ReplyFrames.collections(request.sessionId(), request.correlationId(), List.of(definition)));
+                    node.reply(
+                            request,
+                            ReplyFrames.collections(request.sessionId(), request.correlationId(), List.of(definition)));
                 }
             };
             CollectionClient tenants = client.on("tenants");
@@ -273,7 +277,9 @@ class UpdateScenario extends ClientFixture {
             tenants.withShardKey(key).update(INCREMENT_ALL, Update.delete(ids(1, 2, 3, 4, 5)));
             tenants.deleteShardKey(key);
         }
-        assertThat(applied).hasSize(4).allSatisfy(part -> assertThat(part.shards().stream()).containsExactly(shard));
+        assertThat(applied)
+                .hasSize(4)
+                .allSatisfy(part -> assertThat(part.shards().stream()).containsExactly(shard));
     }
 
     @Test
@@ -371,7 +377,8 @@ class UpdateScenario extends ClientFixture {
     @Test
     void updateUnderOneKeyStaysWholeThroughAMigration() {
         int id = WORDS.id() | ShardHash.BY_KEY_FLAG;
-        var definition = new CollectionDefinition(id, "keyed", List.of(), WORDS.schema().sharding(Sharding.BY_KEY), 0);
+        var definition =
+                new CollectionDefinition(id, "keyed", List.of(), WORDS.schema().sharding(Sharding.BY_KEY), 0);
         ShardKey key = ShardKey.of("acme");
         int shard = TABLE.shardOf(id, new StoredIds(key).keyRecord().high(), 0);
         int destination = 3 - TABLE.groupOf(shard);
@@ -399,13 +406,18 @@ class UpdateScenario extends ClientFixture {
         cluster.script = this::accept;
         startNodes(1);
         var definition = new CollectionDefinition(
-                WORDS.id() | ShardHash.BY_KEY_FLAG, "keyed", List.of(), WORDS.schema().sharding(Sharding.BY_KEY), 0);
+                WORDS.id() | ShardHash.BY_KEY_FLAG,
+                "keyed",
+                List.of(),
+                WORDS.schema().sharding(Sharding.BY_KEY),
+                0);
         // Together, these exceed a log entry.
         List<ShardKey> keys = LongStream.range(0, 9_000)
                 .mapToObj(number -> ShardKey.of("k".repeat(1_000) + number))
                 .toList();
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
-            CollectionClient atomic = client.on(new CollectionInfo(definition, 0, 0, 0)).atomic();
+            CollectionClient atomic =
+                    client.on(new CollectionInfo(definition, 0, 0, 0)).atomic();
 
             assertThatThrownBy(() -> atomic.deleteShardKey(keys.getFirst())).hasMessageContaining("cannot be atomic");
             assertThatThrownBy(() -> atomic.createShardKeys(keys)).hasMessageContaining("cannot be atomic");
@@ -420,7 +432,8 @@ class UpdateScenario extends ClientFixture {
         cluster.maxMessageLength = MessageLimits.MAX_ENTRY_BYTES;
         startNodes(1);
         long[] ids = LongStream.range(0, 40_000).toArray();
-        List<Point> plain = LongStream.of(ids).mapToObj(id -> Point.of(id, new float[2])).toList();
+        List<Point> plain =
+                LongStream.of(ids).mapToObj(id -> Point.of(id, new float[2])).toList();
         Point wide = plain.getFirst().payload(Map.of("text", "x".repeat(2 * MessageLimits.PART_BYTES)));
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             assertThat(messagesOf(client, Update.upsert(plain))).containsExactly(Operation.NAMED_UPSERT);

@@ -13,7 +13,8 @@ class FollowerReadsScenario {
 
     @Test
     void followersServeLinearizableReadsWhileShardsMove() {
-        Simulation simulation = new Simulation(SimulationConfig.of(3).withGroups(2).withMigrations(4, 16));
+        Simulation simulation =
+                new Simulation(SimulationConfig.of(3).withGroups(2).withMigrations(4, 16));
         RunStats total = RunStats.ZERO;
         for (long seed = 1; seed <= SEEDS; seed++) {
             RunResult result = simulation.run(seed);

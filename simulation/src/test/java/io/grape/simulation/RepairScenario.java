@@ -40,7 +40,9 @@ class RepairScenario {
             }
             RunResult result = simulation.run(seed, new FaultScript(faults), false);
             assertThat(result.violation()).as("seed %d", seed).isNull();
-            assertThat(result.stats().followerReads()).as("follower reads, seed %d", seed).isPositive();
+            assertThat(result.stats().followerReads())
+                    .as("follower reads, seed %d", seed)
+                    .isPositive();
             damaged += result.stats().triggeredFaults();
         }
         assertThat(damaged).isGreaterThan(SEEDS / 2);

@@ -36,8 +36,9 @@ class UpdatesScenario {
     }
 
     private static void assertAtomicUnlessCutShort(SimulationConfig config) {
-        List<RunResult> runs =
-                LongStream.rangeClosed(1, 3).mapToObj(new Simulation(config)::run).toList();
+        List<RunResult> runs = LongStream.rangeClosed(1, 3)
+                .mapToObj(new Simulation(config)::run)
+                .toList();
         assertThat(runs).extracting(RunResult::violation).containsOnlyNulls();
         assertThat(runs).anyMatch(run -> run.stats().atomicReads() > 0);
 
@@ -70,8 +71,7 @@ class UpdatesScenario {
         Simulation simulation = new Simulation(config);
         assertThat(LongStream.rangeClosed(1, 100)
                         .mapToObj(seed -> simulation.run(seed).violation())
-                        .filter(violation ->
-                                violation != null && violation.invariant() == invariant)
+                        .filter(violation -> violation != null && violation.invariant() == invariant)
                         .filter(violation -> violation.getMessage().contains(symptom))
                         .findFirst())
                 .as("a seed that exposes %s", config.defect())

@@ -80,7 +80,13 @@ final class IdOrder {
     }
 
     /** Merges the rest of the section that contains {@code first}, or all rows if that is null. */
-    private RowCursor merge(int maxLevel, int from, int to, @Nullable RowPosition first, ObjIntConsumer<RowPosition> reader, WorkMeter meter) {
+    private RowCursor merge(
+            int maxLevel,
+            int from,
+            int to,
+            @Nullable RowPosition first,
+            ObjIntConsumer<RowPosition> reader,
+            WorkMeter meter) {
         PriorityQueue<Run> runs = new PriorityQueue<>((a, b) -> a.head.compare(b.head));
         int start = from;
         for (int level = maxLevel; level >= 0; level--) {

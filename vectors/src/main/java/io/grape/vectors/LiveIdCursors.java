@@ -37,7 +37,8 @@ final class LiveIdCursors {
     RowCursor open(StoreView view, IdOrder order, long fromHigh, long fromLow, long lastHigh, WorkMeter meter) {
         Id start = new Id(fromHigh, fromLow);
         Gap known = knownGap(view, start);
-        RowCursor all = order.cursor(known.rowCount(), known.end().high(), known.end().low(), meter);
+        RowCursor all =
+                order.cursor(known.rowCount(), known.end().high(), known.end().low(), meter);
         return new RowCursor() {
             private boolean isFirst = true;
 

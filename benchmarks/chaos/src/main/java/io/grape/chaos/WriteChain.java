@@ -31,7 +31,8 @@ final class WriteChain {
         CollectionClient chain = client.on(client.createCollection(COLLECTION, 1, Metric.DOT));
         CompletableFuture<Boolean> end = new CompletableFuture<>();
         CompletableFuture<Void> writes = CompletableFuture.runAsync(
-                () -> writeUntil(chain, end), task -> Thread.ofPlatform().daemon().start(task));
+                () -> writeUntil(chain, end),
+                task -> Thread.ofPlatform().daemon().start(task));
         try {
             return action.get();
         } finally {

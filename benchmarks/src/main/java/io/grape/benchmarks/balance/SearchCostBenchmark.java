@@ -92,9 +92,12 @@ public final class SearchCostBenchmark extends ClusterBenchmark {
 
     /** Loads the vectors into a collection with custom sharding, and returns a view of each key. */
     private List<CollectionClient> loadKeys(BenchCluster cluster) {
-        cluster.client().createCollection("keyed", CollectionSchema.of(DIMENSION, Metric.COSINE).sharding(Sharding.BY_KEY));
+        cluster.client()
+                .createCollection(
+                        "keyed", CollectionSchema.of(DIMENSION, Metric.COSINE).sharding(Sharding.BY_KEY));
         CollectionClient keyed = cluster.client().on("keyed");
-        List<ShardKey> keys = LongStream.range(0, keyCount).mapToObj(ShardKey::of).toList();
+        List<ShardKey> keys =
+                LongStream.range(0, keyCount).mapToObj(ShardKey::of).toList();
         keyed.createShardKeys(keys);
         List<CollectionClient> views = keys.stream().map(keyed::withShardKey).toList();
         for (int key = 0; key < keyCount; key++) {
@@ -108,7 +111,8 @@ public final class SearchCostBenchmark extends ClusterBenchmark {
         List<QueryRequest> queries = IntStream.rangeClosed(1, QUERIES)
                 .mapToObj(query -> Points.nearest(vector(-query)))
                 .toList();
-        Load load = Load.closed(concurrency, number -> target.apply(number).queryAsync(queries.get((int) (number % QUERIES))));
+        Load load = Load.closed(
+                concurrency, number -> target.apply(number).queryAsync(queries.get((int) (number % QUERIES))));
         load.run(warmUpSeconds * cluster.pids().size());
         cluster.awaitQuiet();
         List<Usage> before = readUsage(cluster);

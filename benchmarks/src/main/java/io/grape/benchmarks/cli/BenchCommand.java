@@ -1,7 +1,7 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.balance.SearchCostBenchmark;
 import io.grape.benchmarks.balance.BalanceBenchmark;
+import io.grape.benchmarks.balance.SearchCostBenchmark;
 import io.grape.benchmarks.capacity.CapacityBenchmark;
 import io.grape.benchmarks.failover.FailoverBenchmark;
 import io.grape.benchmarks.harness.CommonOptions;

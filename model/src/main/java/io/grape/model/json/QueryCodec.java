@@ -42,7 +42,10 @@ public final class QueryCodec {
         LookupFrom lookup = request.lookupFrom();
         if (lookup != null) {
             Trees.putIfPresent(
-                    putShardKey(tree.putObject("lookup_from"), lookup.shardKey()).put("collection", lookup.collection()), "vector", lookup.vector());
+                    putShardKey(tree.putObject("lookup_from"), lookup.shardKey())
+                            .put("collection", lookup.collection()),
+                    "vector",
+                    lookup.vector());
         }
         putShardKey(tree, request.shardKey());
         Trees.putIfPresent(tree, "score_threshold", request.scoreThreshold());
@@ -216,10 +219,7 @@ public final class QueryCodec {
     }
 
     private static LookupFrom lookupFrom(Input in) {
-        return new LookupFrom(
-                in.get("collection").string(),
-                in.get("vector").orNull(Input::string),
-                shardKey(in));
+        return new LookupFrom(in.get("collection").string(), in.get("vector").orNull(Input::string), shardKey(in));
     }
 
     private static Query query(Input tagged) {

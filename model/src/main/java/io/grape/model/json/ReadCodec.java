@@ -21,7 +21,8 @@ public final class ReadCodec {
     /** Encodes a retrieval by id. */
     public static ObjectNode encodeRetrieve(RetrieveRequest request) {
         return QueryCodec.putSelectors(
-                QueryCodec.putShardKey(Trees.object("ids", Trees.array(request.ids(), PointCodec::encodeId)), request.shardKey()),
+                QueryCodec.putShardKey(
+                        Trees.object("ids", Trees.array(request.ids(), PointCodec::encodeId)), request.shardKey()),
                 request.withPayload(),
                 request.withVectors());
     }
@@ -36,8 +37,9 @@ public final class ReadCodec {
     }
     /** Encodes a scroll. */
     public static ObjectNode encodeScroll(ScrollRequest request) {
-        ObjectNode tree =
-                FilterCodec.put(QueryCodec.putShardKey(Trees.object(), request.shardKey()), "filter", request.filter()).put("limit", request.limit());
+        ObjectNode tree = FilterCodec.put(
+                        QueryCodec.putShardKey(Trees.object(), request.shardKey()), "filter", request.filter())
+                .put("limit", request.limit());
         if (request.offset() != null) {
             tree.set("offset", PointCodec.encodeId(request.offset()));
         }
@@ -68,13 +70,20 @@ public final class ReadCodec {
     }
     /** Encodes a facet request. */
     public static ObjectNode encodeFacet(FacetRequest request) {
-        return FilterCodec.put(QueryCodec.putShardKey(Trees.object("key", Trees.scalar(request.key())), request.shardKey()), "filter", request.filter())
+        return FilterCodec.put(
+                        QueryCodec.putShardKey(Trees.object("key", Trees.scalar(request.key())), request.shardKey()),
+                        "filter",
+                        request.filter())
                 .put("limit", request.limit());
     }
     /** Decodes a facet request. */
     public static FacetRequest decodeFacet(JsonNode tree) {
         Input in = Input.of(tree);
-        return new FacetRequest(in.get("key").path(), FilterCodec.filter(in.get("filter")), QueryCodec.limit(in), QueryCodec.shardKey(in));
+        return new FacetRequest(
+                in.get("key").path(),
+                FilterCodec.filter(in.get("filter")),
+                QueryCodec.limit(in),
+                QueryCodec.shardKey(in));
     }
     /** Encodes a matrix request. */
     public static ObjectNode encodeMatrix(MatrixRequest request) {

@@ -94,17 +94,19 @@ public final class UpdateCodec {
     }
 
     static Update update(Input tagged) {
-        String operation = tagged.has("change_shard_key") ? "change_shard_key" : tagged.variant(
-                "upsert",
-                "update_vectors",
-                "delete",
-                "set_payload",
-                "overwrite_payload",
-                "delete_payload",
-                "clear_payload",
-                "delete_vectors",
-                "increment",
-                "append");
+        String operation = tagged.has("change_shard_key")
+                ? "change_shard_key"
+                : tagged.variant(
+                        "upsert",
+                        "update_vectors",
+                        "delete",
+                        "set_payload",
+                        "overwrite_payload",
+                        "delete_payload",
+                        "clear_payload",
+                        "delete_vectors",
+                        "increment",
+                        "append");
         Input in = tagged.get(operation);
         Update update = switch (operation) {
             case "change_shard_key" -> in.get("action").constant(Update.KeyChange.class);
@@ -133,7 +135,8 @@ public final class UpdateCodec {
                         in.get("key").path(),
                         in.get("values").list(value -> Payloads.value(value.node())));
         };
-        Update guarded = in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
+        Update guarded =
+                in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
         return in.has("shard_key") ? guarded.shardKey(ShardKeyCodec.selector(in.get("shard_key"))) : guarded;
     }
 

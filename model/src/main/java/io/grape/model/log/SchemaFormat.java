@@ -57,7 +57,9 @@ final class SchemaFormat {
     private static CollectionSchema schema(JsonNode tree, int featureVersion, int defaultAnalysisVersion) {
         Input in = Input.of(tree);
         in.refuse("init_from", "copy the points with scroll and upsert");
-        if (featureVersion < FeatureVersion.RELEASE_0_3 && in.has("sharding_method") && !in.get("sharding_method").is("auto")) {
+        if (featureVersion < FeatureVersion.RELEASE_0_3
+                && in.has("sharding_method")
+                && !in.get("sharding_method").is("auto")) {
             throw ModelException.badRequest(
                     "only sharding_method auto is supported; store the key in the payload and filter on it");
         }

@@ -30,17 +30,19 @@ final class UpdateFormat {
 
     Update update(Input tagged) {
         boolean allowsKeys = featureVersion >= FeatureVersion.RELEASE_0_3;
-        String operation = allowsKeys && tagged.has("change_shard_key") ? "change_shard_key" : tagged.variant(
-                "upsert",
-                "update_vectors",
-                "delete",
-                "set_payload",
-                "overwrite_payload",
-                "delete_payload",
-                "clear_payload",
-                "delete_vectors",
-                "increment",
-                "append");
+        String operation = allowsKeys && tagged.has("change_shard_key")
+                ? "change_shard_key"
+                : tagged.variant(
+                        "upsert",
+                        "update_vectors",
+                        "delete",
+                        "set_payload",
+                        "overwrite_payload",
+                        "delete_payload",
+                        "clear_payload",
+                        "delete_vectors",
+                        "increment",
+                        "append");
         Input in = tagged.get(operation);
         if (!allowsKeys) {
             in.refuse("shard_key", "store the key in the payload and filter on it");
@@ -71,7 +73,8 @@ final class UpdateFormat {
                         in.get("key").path(),
                         in.get("values").list(value -> Payloads.value(value.node())));
         };
-        Update guarded = in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
+        Update guarded =
+                in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
         return in.has("shard_key") ? guarded.shardKey(shardKey(in.get("shard_key"))) : guarded;
     }
 

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param limit number of most frequent values to return, at least 1
  * @param shardKey the shard keys to read; null for those of the client's view, which by default are all
  */
-public record FacetRequest(PayloadPath key, Filter filter, int limit, @Nullable ShardKeySelector shardKey) {
+public record FacetRequest(
+        PayloadPath key, Filter filter, int limit, @Nullable ShardKeySelector shardKey) {
     public FacetRequest {
         Checks.range("limit", limit, 1, Integer.MAX_VALUE);
     }

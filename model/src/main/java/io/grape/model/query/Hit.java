@@ -25,19 +25,20 @@ public record Hit(
         float score,
         ObjectNode payload,
         Map<String, Vector> vectors,
-        @Nullable Number orderValue, @Nullable ShardKey shardKey) {
+        @Nullable Number orderValue,
+        @Nullable ShardKey shardKey) {
     public Hit {
         vectors = Checks.sorted(vectors);
     }
 
     /** Creates a hit without a shard key. */
     public Hit(
-        PointId id,
-        long version,
-        float score,
-        ObjectNode payload,
-        Map<String, Vector> vectors,
-        @Nullable Number orderValue) {
+            PointId id,
+            long version,
+            float score,
+            ObjectNode payload,
+            Map<String, Vector> vectors,
+            @Nullable Number orderValue) {
         this(id, version, score, payload, vectors, orderValue, null);
     }
 

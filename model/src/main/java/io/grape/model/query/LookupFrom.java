@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param vector name of a vector in it, or null for the name that the query uses
  * @param shardKey the shard keys to read; null for those of the query in its own collection, and for all in another
  */
-public record LookupFrom(String collection, @Nullable String vector, @Nullable ShardKeySelector shardKey) {
+public record LookupFrom(
+        String collection,
+        @Nullable String vector,
+        @Nullable ShardKeySelector shardKey) {
 
     /** Creates a source that names no shard key. */
     public LookupFrom(String collection, @Nullable String vector) {
         this(collection, vector, null);
     }
-
 
     /** Returns a copy that reads only the points of the selected shard keys. */
     public LookupFrom shardKey(@Nullable ShardKeySelector shardKey) {

@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param filter condition on the sampled points
  * @param shardKey the shard keys to read; null for those of the client's view, which by default are all
  */
-public record MatrixRequest(int sample, int limit, String using, Filter filter, @Nullable ShardKeySelector shardKey) {
+public record MatrixRequest(
+        int sample,
+        int limit,
+        String using,
+        Filter filter,
+        @Nullable ShardKeySelector shardKey) {
     public MatrixRequest {
         Checks.range("sample", sample, 2, Integer.MAX_VALUE);
         Checks.range("limit", limit, 1, Integer.MAX_VALUE);

@@ -50,7 +50,8 @@ public record QueryRequest(
         int offset,
         PayloadSelector withPayload,
         VectorSelector withVectors,
-        @Nullable LookupFrom lookupFrom, @Nullable ShardKeySelector shardKey) {
+        @Nullable LookupFrom lookupFrom,
+        @Nullable ShardKeySelector shardKey) {
     /** Default number of results of every kind of read. */
     public static final int DEFAULT_LIMIT = 10;
     /** Maximum nesting of prefetches. */
@@ -92,19 +93,32 @@ public record QueryRequest(
 
     /** Creates a request that names no shard key. */
     public QueryRequest(
-        Query query,
-        List<QueryRequest> prefetch,
-        String using,
-        Filter filter,
-        int ef,
-        boolean exact,
-        @Nullable Float scoreThreshold,
-        int limit,
-        int offset,
-        PayloadSelector withPayload,
-        VectorSelector withVectors,
-        @Nullable LookupFrom lookupFrom) {
-        this(query, prefetch, using, filter, ef, exact, scoreThreshold, limit, offset, withPayload, withVectors, lookupFrom, null);
+            Query query,
+            List<QueryRequest> prefetch,
+            String using,
+            Filter filter,
+            int ef,
+            boolean exact,
+            @Nullable Float scoreThreshold,
+            int limit,
+            int offset,
+            PayloadSelector withPayload,
+            VectorSelector withVectors,
+            @Nullable LookupFrom lookupFrom) {
+        this(
+                query,
+                prefetch,
+                using,
+                filter,
+                ef,
+                exact,
+                scoreThreshold,
+                limit,
+                offset,
+                withPayload,
+                withVectors,
+                lookupFrom,
+                null);
     }
 
     /** Ranks by {@code query} the results of {@code prefetch}, or the whole collection if there is none. */
@@ -193,7 +207,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that ranks only the results of {@code stage}. */
@@ -214,7 +229,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that compares the named vector. */
@@ -231,7 +247,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy with its filter replaced. */
@@ -248,7 +265,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy with the given search breadth; larger values raise recall and latency. */
@@ -265,7 +283,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that is exact or approximate. */
@@ -282,7 +301,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that drops hits with a worse score. */
@@ -299,7 +319,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy with the given maximum number of hits. */
@@ -316,7 +337,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that skips the given number of hits. */
@@ -333,7 +355,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that returns the selected payload fields. */
@@ -350,7 +373,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that returns the selected vectors. */
@@ -367,7 +391,8 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that resolves point ids elsewhere. */
@@ -384,12 +409,26 @@ public record QueryRequest(
                 offset,
                 withPayload,
                 withVectors,
-                lookupFrom, shardKey);
+                lookupFrom,
+                shardKey);
     }
 
     /** Returns a copy that reads only the points of the selected shard keys. */
     public QueryRequest shardKey(@Nullable ShardKeySelector shardKey) {
-        return new QueryRequest(query, prefetch, using, filter, ef, exact, scoreThreshold, limit, offset, withPayload, withVectors, lookupFrom, shardKey);
+        return new QueryRequest(
+                query,
+                prefetch,
+                using,
+                filter,
+                ef,
+                exact,
+                scoreThreshold,
+                limit,
+                offset,
+                withPayload,
+                withVectors,
+                lookupFrom,
+                shardKey);
     }
 
     private static int countStages(List<QueryRequest> prefetch, int depth) {

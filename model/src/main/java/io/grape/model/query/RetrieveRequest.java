@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param withVectors vectors to return
  * @param shardKey the shard keys to read; null for those of the client's view, which by default are all
  */
-public record RetrieveRequest(List<PointId> ids, PayloadSelector withPayload, VectorSelector withVectors, @Nullable ShardKeySelector shardKey) {
+public record RetrieveRequest(
+        List<PointId> ids,
+        PayloadSelector withPayload,
+        VectorSelector withVectors,
+        @Nullable ShardKeySelector shardKey) {
     public RetrieveRequest {
         ids = List.copyOf(new LinkedHashSet<>(ids));
     }

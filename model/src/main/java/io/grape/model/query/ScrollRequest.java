@@ -25,7 +25,8 @@ public record ScrollRequest(
         int limit,
         @Nullable OrderBy orderBy,
         PayloadSelector withPayload,
-        VectorSelector withVectors, @Nullable ShardKeySelector shardKey) {
+        VectorSelector withVectors,
+        @Nullable ShardKeySelector shardKey) {
     public ScrollRequest {
         Checks.range("limit", limit, 1, Integer.MAX_VALUE);
         if (offset != null && orderBy != null) {
@@ -36,12 +37,12 @@ public record ScrollRequest(
 
     /** Creates a request that names no shard key. */
     public ScrollRequest(
-        Filter filter,
-        @Nullable PointId offset,
-        int limit,
-        @Nullable OrderBy orderBy,
-        PayloadSelector withPayload,
-        VectorSelector withVectors) {
+            Filter filter,
+            @Nullable PointId offset,
+            int limit,
+            @Nullable OrderBy orderBy,
+            PayloadSelector withPayload,
+            VectorSelector withVectors) {
         this(filter, offset, limit, orderBy, withPayload, withVectors, null);
     }
 

@@ -124,7 +124,8 @@ public record CollectionSchema(
         }
         List<VectorColumn> changed = new ArrayList<>(columns);
         changed.add(new VectorColumn(nextColumnId, name, spec));
-        return new CollectionSchema(version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options, sharding);
     }
 
     /** Returns a copy without the named vector, which need not exist. */

@@ -34,7 +34,8 @@ public final class Ranking {
     }
 
     /** Returns the order by score, best first, and ties by id. */
-    public static <T, I extends Comparable<I>> Comparator<T> byScore(boolean isAscending, ToDoubleFunction<T> score, Function<T, I> id) {
+    public static <T, I extends Comparable<I>> Comparator<T> byScore(
+            boolean isAscending, ToDoubleFunction<T> score, Function<T, I> id) {
         return (a, b) -> {
             double left = score.applyAsDouble(a);
             double right = score.applyAsDouble(b);

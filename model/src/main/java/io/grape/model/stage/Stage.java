@@ -91,7 +91,16 @@ public sealed interface Stage {
 
         /** Returns a copy that reads up to {@code limit} points from the given position on. */
         public Points page(@Nullable IdPosition first, int limit) {
-            return new Points(request.limit(limit), prefetched, first, seed, groupBy, statistics, grouping, restriction, distinctIds);
+            return new Points(
+                    request.limit(limit),
+                    prefetched,
+                    first,
+                    seed,
+                    groupBy,
+                    statistics,
+                    grouping,
+                    restriction,
+                    distinctIds);
         }
 
         /** Returns a copy with the statistics of the whole collection. */

@@ -130,7 +130,9 @@ public final class StageCodec {
                                 .valueStream()
                                 .map(StageCodec::decodeScores)
                                 .toList(),
-                        node.hasNonNull("from") ? new IdPosition(PointCodec.decodeId(node.get("from")), fromPrefix(node)) : null,
+                        node.hasNonNull("from")
+                                ? new IdPosition(PointCodec.decodeId(node.get("from")), fromPrefix(node))
+                                : null,
                         node.hasNonNull("seed") ? node.get("seed").longValue() : 0,
                         node.hasNonNull("group_by")
                                 ? PayloadPath.parse(node.get("group_by").stringValue())
@@ -140,10 +142,13 @@ public final class StageCodec {
                                 : null,
                         node.hasNonNull("grouping") ? decodeGrouping(node.get("grouping")) : null,
                         node.hasNonNull("restriction") ? decodeRestriction(node.get("restriction")) : null,
-                        node.hasNonNull("distinct_ids") && node.get("distinct_ids").booleanValue());
+                        node.hasNonNull("distinct_ids")
+                                && node.get("distinct_ids").booleanValue());
             case "keys" -> new Stage.Keys(ReadCodec.decodeShardKey(node), fromPrefix(node));
             case "count" ->
-                new Stage.Count(node.hasNonNull("filter") ? FilterCodec.decode(node.get("filter")) : Filter.all(), ReadCodec.decodeShardKey(node));
+                new Stage.Count(
+                        node.hasNonNull("filter") ? FilterCodec.decode(node.get("filter")) : Filter.all(),
+                        ReadCodec.decodeShardKey(node));
             case "indexed_points" ->
                 new Stage.IndexedPoints(PayloadPath.parse(node.required("key").asString()));
             case "facet" ->
@@ -151,8 +156,8 @@ public final class StageCodec {
                         ReadCodec.decodeFacet(node.required("request")),
                         node.hasNonNull("after") ? StageResultCodec.decodeKey(node.get("after")) : null);
             default ->
-                throw ModelException.malformed(
-                        "stage is " + Checks.quote(kind) + ", but must be points, keys, count, indexed_points or facet");
+                throw ModelException.malformed("stage is " + Checks.quote(kind)
+                        + ", but must be points, keys, count, indexed_points or facet");
         };
     }
 
@@ -164,7 +169,8 @@ public final class StageCodec {
         return new IdRestriction(
                 node.required("ids")
                         .valueStream()
-                        .map(id -> new PointId(id.required(0).longValue(), id.required(1).longValue()))
+                        .map(id -> new PointId(
+                                id.required(0).longValue(), id.required(1).longValue()))
                         .toList(),
                 node.required("excludes").booleanValue());
     }

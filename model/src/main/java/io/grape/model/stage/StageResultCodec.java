@@ -78,7 +78,8 @@ public final class StageResultCodec {
             out.writeEndArray();
         }
         out.writeEndArray().writeString(points.metric().name());
-        out.writeTree(points.next() == null ? null : PointCodec.encodeId(points.next().id()));
+        out.writeTree(
+                points.next() == null ? null : PointCodec.encodeId(points.next().id()));
         StagePlan plan = points.plan();
         out.writeStartArray()
                 .writeString(plan.strategy())
@@ -120,7 +121,11 @@ public final class StageResultCodec {
                                 .map(StageResultCodec::decodeHit)
                                 .toList(),
                         Metric.valueOf(node.required(2).stringValue()),
-                        node.hasNonNull(3) ? new IdPosition(PointCodec.decodeId(node.get(3)), node.has(5) ? node.get(5).longValue() : 0) : null,
+                        node.hasNonNull(3)
+                                ? new IdPosition(
+                                        PointCodec.decodeId(node.get(3)),
+                                        node.has(5) ? node.get(5).longValue() : 0)
+                                : null,
                         decodePlan(node.required(4)));
             case "count" -> new StageResult.Count(node.required(1).longValue());
             case "keys" ->

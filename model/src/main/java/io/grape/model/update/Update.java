@@ -225,7 +225,8 @@ public sealed interface Update {
             if (Updates.shardKeys(update) != null) {
                 throw ModelException.badRequest("the operation already has a shard key; give all keys in one selector");
             }
-            if (selector instanceof ShardKeySelector.Keys listed && listed.keys().isEmpty()) {
+            if (selector instanceof ShardKeySelector.Keys listed
+                    && listed.keys().isEmpty()) {
                 throw ModelException.badRequest("the list of shard keys is empty; a write needs at least one");
             }
         }

@@ -69,13 +69,16 @@ public final class UpdateCost {
             String name = key == null ? "" : new String(key.toBytes(), StandardCharsets.ISO_8859_1);
             UpdateCost cost = byKey.computeIfAbsent(name, unused -> new UpdateCost());
             cost.add(Updates.unwrapped(operation));
-            cost.heapBytes += key == null ? 0 : FILTER_BYTES + ID_BYTES * (1L + Updates.ids(operation).size());
+            cost.heapBytes += key == null
+                    ? 0
+                    : FILTER_BYTES + ID_BYTES * (1L + Updates.ids(operation).size());
         }
         long scans = 0;
         long evaluations = 0;
         long heapBytes = 0;
         for (UpdateCost cost : byKey.values()) {
-            long listedScans = cost.scansById.values().stream().max(Long::compare).orElse(0L);
+            long listedScans =
+                    cost.scansById.values().stream().max(Long::compare).orElse(0L);
             scans = Math.max(scans, cost.scansOfEveryPoint + listedScans);
             evaluations += cost.evaluations + cost.conditionsOnEveryPoint * cost.listedIds;
             heapBytes += cost.heapBytes + cost.listedIds * ID_BYTES;

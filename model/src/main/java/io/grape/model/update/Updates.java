@@ -39,7 +39,8 @@ public final class Updates {
     public static Update unkeyed(Update update) {
         return switch (update) {
             case Update.Keyed keyed -> keyed.update();
-            case Update.IfVersion(Update.Keyed keyed, long version) -> keyed.update().ifVersion(version);
+            case Update.IfVersion(Update.Keyed keyed, long version) ->
+                keyed.update().ifVersion(version);
             default -> update;
         };
     }
@@ -84,7 +85,8 @@ public final class Updates {
 
     /** Returns the filter that selects the operation's points, or null if it lists them. */
     public static @Nullable Filter filter(Update update) {
-        return unkeyed(update) instanceof Update.Selecting selecting && selecting.selector() instanceof Selector.Where where
+        return unkeyed(update) instanceof Update.Selecting selecting
+                        && selecting.selector() instanceof Selector.Where where
                 ? where.filter()
                 : null;
     }

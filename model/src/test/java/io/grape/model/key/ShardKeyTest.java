@@ -45,7 +45,8 @@ class ShardKeyTest {
                 new KeyedId(ShardKey.of(-2), PointId.of(7)), "0000000000000000000000000000000700fffffffffffffffe");
         forms.forEach((id, hex) -> {
             assertThat(HexFormat.of().formatHex(id.toBytes())).isEqualTo(hex);
-            assertThat(KeyedId.fromBytes(HexFormat.of().parseHex("ff" + hex), 1, hex.length() / 2)).isEqualTo(id);
+            assertThat(KeyedId.fromBytes(HexFormat.of().parseHex("ff" + hex), 1, hex.length() / 2))
+                    .isEqualTo(id);
         });
     }
 
@@ -78,14 +79,16 @@ class ShardKeyTest {
             assertThat(LogDecoder.updates(body)).containsExactly(operation);
             assertThat(UpdateBatches.decode(body)).containsExactly(operation);
             assertThat(UpdateBatches.maxSize(operation)).isGreaterThanOrEqualTo(body.length);
-            assertThatThrownBy(() -> LogDecoder.updates(UpdateBatches.parse(body, 0, body.length), FeatureVersion.MAINTENANCE))
+            assertThatThrownBy(() ->
+                            LogDecoder.updates(UpdateBatches.parse(body, 0, body.length), FeatureVersion.MAINTENANCE))
                     .isInstanceOf(ModelException.class);
         }
     }
 
     @Test
     void shardingCannotBeAltered() {
-        assertThatThrownBy(() -> SchemaCodec.decodeUpdate(Trees.fromJson("{\"params\":{\"sharding_method\":\"auto\"}}")))
+        assertThatThrownBy(
+                        () -> SchemaCodec.decodeUpdate(Trees.fromJson("{\"params\":{\"sharding_method\":\"auto\"}}")))
                 .hasMessageContaining("is fixed");
     }
 }

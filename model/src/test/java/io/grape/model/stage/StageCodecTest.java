@@ -36,7 +36,14 @@ class StageCodecTest {
             Stage.Points.among(List.of(), QueryRequest.nearest(1, 2)).page(new IdPosition(UUID_ID, -1024), 3),
             new Stage.Points(
                     QueryRequest.sample().shardKey(ShardKeySelector.of(ShardKey.of("1"), ShardKey.of(1))),
-                    List.of(), null, 0, null, null, null, new IdRestriction(List.of(UUID_ID), true), true),
+                    List.of(),
+                    null,
+                    0,
+                    null,
+                    null,
+                    null,
+                    new IdRestriction(List.of(UUID_ID), true),
+                    true),
             new Stage.Keys(null, -1024),
             new Stage.Count(Filter.all(), ShardKeySelector.of()),
             new Stage.Points(
@@ -70,7 +77,10 @@ class StageCodecTest {
     private static final StagePlan PLAN = new StagePlan("acorn", false, 5, List.of("year"), 64, 1, 2);
     private static final List<StageResult> RESULTS = List.of(
             new StageResult.Points(
-                    List.of(HIT, HIT.rescored(Float.POSITIVE_INFINITY)), Metric.MANHATTAN, new IdPosition(PointId.of(-1), -1024), PLAN),
+                    List.of(HIT, HIT.rescored(Float.POSITIVE_INFINITY)),
+                    Metric.MANHATTAN,
+                    new IdPosition(PointId.of(-1), -1024),
+                    PLAN),
             new StageResult.Points(List.of(), Metric.DOT, null, PLAN),
             new StageResult.Count(1L << 40),
             new StageResult.Keys(List.of(ShardKey.of("a"), ShardKey.of(-1)), -1024L),

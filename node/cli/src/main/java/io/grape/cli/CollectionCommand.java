@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             CreateCommand.class,
             AlterCommand.class,
-            AliasCommand.class, ShardKeysCommand.class,
+            AliasCommand.class,
+            ShardKeysCommand.class,
             CompactCommand.class,
             CountCommand.class,
             FacetCommand.class,

@@ -1,11 +1,11 @@
 package io.grape.cli;
 
-import io.grape.model.schema.Sharding;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +54,10 @@ final class CollectionReport {
         schema.indexes().forEach((path, index) -> lines.add("  index       " + path + "=" + type(index)));
         collection.automaticIndexes().forEach(path -> lines.add("  index       " + path + " (automatic)"));
         collection.aliases().forEach(alias -> lines.add("  alias       " + alias));
-        if (schema.sharding() == Sharding.BY_KEY) { lines.add("  sharding    custom"); }
-if (schema.defaultEf() != 0) {
+        if (schema.sharding() == Sharding.BY_KEY) {
+            lines.add("  sharding    custom");
+        }
+        if (schema.defaultEf() != 0) {
             lines.add("  default ef  " + schema.defaultEf());
         }
         if (!schema.metadata().isEmpty()) {

@@ -1,8 +1,8 @@
 package io.grape.cli;
 
-import io.grape.client.collection.CollectionInfo;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import picocli.CommandLine.Option;
 
@@ -18,8 +18,10 @@ final class ConsistencyOptions {
 
     /** Opens a collection for reading. An alias is resolved once, so that all reads see the same collection. */
     CollectionClient open(GrapeClient client, String name, ShardKeyOptions shardKeys) {
-// Describing a collection needs every group, but a read of some keys needs only theirs.
-CollectionInfo collection = shardKeys.keys().isEmpty() ? client.collection(name) : client.on(name).collection();
-return shardKeys.select(client.on(collection)).withConsistency(level);
+        // Describing a collection needs every group, but a read of some keys needs only theirs.
+        CollectionInfo collection = shardKeys.keys().isEmpty()
+                ? client.collection(name)
+                : client.on(name).collection();
+        return shardKeys.select(client.on(collection)).withConsistency(level);
     }
 }

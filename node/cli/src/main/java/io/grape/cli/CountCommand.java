@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
         })
 final class CountCommand extends ClientCommand {
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin

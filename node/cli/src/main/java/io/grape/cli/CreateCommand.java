@@ -1,11 +1,11 @@
 package io.grape.cli;
 
-import io.grape.model.schema.Sharding;
 import io.grape.client.GrapeClient;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.Sharding;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,20 +47,28 @@ final class CreateCommand extends ClientCommand {
             description = "Whole schema, like the member 'schema' in the output of 'describe --json'")
     private @Nullable String json;
 
-    @Option(names = "--sharding", paramLabel = "METHOD", description = "auto (default) places points by id, and custom by shard key. Cannot be changed later")
-private ShardingMethod sharding = ShardingMethod.AUTO;
+    @Option(
+            names = "--sharding",
+            paramLabel = "METHOD",
+            description = "auto (default) places points by id, and custom by shard key. Cannot be changed later")
+    private ShardingMethod sharding = ShardingMethod.AUTO;
 
-/** The values of {@code sharding_method} in a schema. */
-enum ShardingMethod { AUTO, CUSTOM }
+    /** The values of {@code sharding_method} in a schema. */
+    enum ShardingMethod {
+        AUTO,
+        CUSTOM
+    }
 
-@Override
+    @Override
     public Integer call() {
         OptionRules.of(spec)
                 .excludes("--schema", "--dimension", "--metric", "--sharding")
                 .requires("--dimension", "--metric")
                 .requires("--metric", "--dimension");
         CollectionSchema schema = baseSchema();
-if (sharding == ShardingMethod.CUSTOM) { schema = schema.sharding(Sharding.BY_KEY); }
+        if (sharding == ShardingMethod.CUSTOM) {
+            schema = schema.sharding(Sharding.BY_KEY);
+        }
         for (SchemaChange change : additions.changes()) {
             schema = change.applyTo(schema);
         }

@@ -17,10 +17,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
-        description = {
-            "Deletes points by id or by filter.",
-            "Ids that do not exist are ignored."
-        },
+        description = {"Deletes points by id or by filter.", "Ids that do not exist are ignored."},
         footerHeading = "%nExamples:%n",
         footer = {"  grape delete -c words 17 18 19", "  grape delete -c films --where \"year < 1950\""})
 final class DeleteCommand extends PointsCommand {

@@ -28,9 +28,9 @@ import picocli.CommandLine.Parameters;
         })
 final class ExportCommand extends ClientCommand {
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Option(
@@ -52,8 +52,10 @@ private final ShardKeyOptions shardKeys = new ShardKeyOptions();
         } catch (GrapeException unsupported) {
             throw new ArgumentException(String.valueOf(unsupported.getMessage()), unsupported);
         }
-        if (!shardKeys.keys().isEmpty()) { export.shardKeys(shardKeys.keys()); }
-export.where(filter.parse()).listener(new ProgressLine(err(), false, System.nanoTime()));
+        if (!shardKeys.keys().isEmpty()) {
+            export.shardKeys(shardKeys.keys());
+        }
+        export.where(filter.parse()).listener(new ProgressLine(err(), false, System.nanoTime()));
         try (GrapeClient client = options.connect()) {
             long count = export.run(client, collection);
             printer()

@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
         footer = {"  grape collection facet films genre --where \"year < 2000\""})
 final class FacetCommand extends ClientCommand {
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin

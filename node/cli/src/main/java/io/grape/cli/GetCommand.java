@@ -28,9 +28,9 @@ import tools.jackson.databind.node.ObjectNode;
         })
 final class GetCommand extends PointsCommand {
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final ProjectionOptions projection = new ProjectionOptions();
 
     @Mixin

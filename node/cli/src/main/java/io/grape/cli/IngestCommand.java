@@ -1,6 +1,5 @@
 package io.grape.cli;
 
-import io.grape.model.key.ShardKey;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
@@ -12,6 +11,7 @@ import io.grape.ingest.format.InputFormat;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.mapping.MappingOptions;
 import io.grape.model.ModelException;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Metric;
 import java.io.Console;
 import java.io.IOException;
@@ -142,19 +142,28 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
                         + "Default: 0 in a new collection without shard keys, otherwise rows get UUIDs")
         private @Nullable Long firstId;
 
-        @Option(names = "--shard-key", paramLabel = "KEY", converter = ShardKeyConverter.class, description = "Shard key of all rows, which is created if it does not exist")
-private @Nullable ShardKey shardKey;
+        @Option(
+                names = "--shard-key",
+                paramLabel = "KEY",
+                converter = ShardKeyConverter.class,
+                description = "Shard key of all rows, which is created if it does not exist")
+        private @Nullable ShardKey shardKey;
 
-@Option(names = "--shard-key-column", paramLabel = "NAME", description = "Column that holds the shard key of each row. Missing keys are created")
-private @Nullable String shardKeyColumn;
+        @Option(
+                names = "--shard-key-column",
+                paramLabel = "NAME",
+                description = "Column that holds the shard key of each row. Missing keys are created")
+        private @Nullable String shardKeyColumn;
 
-ReadOptions toReadOptions() {
+        ReadOptions toReadOptions() {
             return new ReadOptions(
                     format,
-                    new MappingOptions(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, shardKeyColumn),
+                    new MappingOptions(
+                            idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, shardKeyColumn),
                     dataset,
                     header,
-                    firstId, shardKey);
+                    firstId,
+                    shardKey);
         }
     }
 
@@ -253,7 +262,8 @@ ReadOptions toReadOptions() {
         OptionRules.of(spec)
                 .excludes("--id-column", "--first-id", "--generate-ids")
                 .excludes("--bulk", "--max-search-p99", "--dry-run")
-                .excludes("--shard-key", "--shard-key-column").notNegative("--first-id")
+                .excludes("--shard-key", "--shard-key-column")
+                .notNegative("--first-id")
                 .positive("--stall-timeout");
         Import prepared = dryRun ? null : prepare();
         try (ImportFiles inputs = ImportFiles.open(files, input.toReadOptions(), System.in)) {

@@ -1,14 +1,14 @@
 package io.grape.cli;
 
-import tools.jackson.databind.node.ObjectNode;
-import io.grape.model.json.ShardKeyCodec;
 import io.grape.ingest.ImportFiles;
 import io.grape.model.json.PointCodec;
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the result of {@code grape ingest --dry-run}. */
 final class IngestPreview {
@@ -42,7 +42,7 @@ final class IngestPreview {
         ObjectNode json = row.point() == null
                 ? Trees.object().put("rejected", row.rejection())
                 : PointCodec.encodePoint(row.point());
-return row.shardKey() == null ? json : json.set("shardKey", ShardKeyCodec.encodeKey(row.shardKey()));
+        return row.shardKey() == null ? json : json.set("shardKey", ShardKeyCodec.encodeKey(row.shardKey()));
     }
 
     private static String abbreviate(String text) {

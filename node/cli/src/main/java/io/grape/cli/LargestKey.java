@@ -30,7 +30,9 @@ record LargestKey(int shard, String collection, ShardKey key, long points) {
                 if (shards.contains(shard)) {
                     long points = collection.withShardKey(key).count().points();
                     largest.merge(
-                            shard, new LargestKey(shard, info.name(), key, points), (a, b) -> b.points > a.points ? b : a);
+                            shard,
+                            new LargestKey(shard, info.name(), key, points),
+                            (a, b) -> b.points > a.points ? b : a);
                 }
             }
         }

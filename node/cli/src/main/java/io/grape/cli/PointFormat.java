@@ -1,8 +1,8 @@
 package io.grape.cli;
 
-import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.PointId;
 import io.grape.model.json.ResultCodec;
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
@@ -25,8 +25,10 @@ record PointFormat(PayloadSelector payload, VectorSelector vectors) {
 
     ObjectNode json(Hit point) {
         ObjectNode json = idJson(point.id());
-if (point.shardKey() != null) { json.set("shardKey", ShardKeyCodec.encodeKey(point.shardKey())); }
-return json.put("version", point.version()).setAll(parts(point));
+        if (point.shardKey() != null) {
+            json.set("shardKey", ShardKeyCodec.encodeKey(point.shardKey()));
+        }
+        return json.put("version", point.version()).setAll(parts(point));
     }
 
     ObjectNode rankedJson(Hit hit) {
@@ -51,6 +53,10 @@ return json.put("version", point.version()).setAll(parts(point));
 
     private String partsText(Hit point) {
         String key = point.shardKey() == null ? "" : "  key " + ShardKeyCodec.encodeKey(point.shardKey());
-return key + parts(point).valueStream().map(part -> "  " + Trees.toJson(part)).collect(Collectors.joining());
+        return key
+                + parts(point)
+                        .valueStream()
+                        .map(part -> "  " + Trees.toJson(part))
+                        .collect(Collectors.joining());
     }
 }

@@ -37,9 +37,9 @@ final class QueryCommand extends PointsCommand {
     private static final List<String> GROUP_MEMBERS = List.of("group_by", "group_size", "with_lookup");
 
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin
@@ -61,7 +61,7 @@ private final ShardKeyOptions shardKeys = new ShardKeyOptions();
                 : null;
         OptionRules.of(spec).noEffectIf(grouped != null, "with group_by", "--explain");
         shardKeys.requireSame(request.shardKey());
-ResultPrinter printer = printer();
+        ResultPrinter printer = printer();
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = consistency.open(client, name, shardKeys);
             if (grouped == null) {

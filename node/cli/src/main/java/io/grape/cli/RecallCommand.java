@@ -41,9 +41,9 @@ final class RecallCommand extends ClientCommand {
     private static final int PROGRESS_INTERVAL_SECONDS = 10;
 
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")

@@ -28,9 +28,9 @@ final class ScrollCommand extends ClientCommand {
     private static final int MAX_PAGE_SIZE = 100;
 
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin

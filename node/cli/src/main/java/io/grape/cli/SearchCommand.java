@@ -42,9 +42,9 @@ import picocli.CommandLine.Option;
         })
 final class SearchCommand extends PointsCommand {
     @Mixin
-private final ShardKeyOptions shardKeys = new ShardKeyOptions();
+    private final ShardKeyOptions shardKeys = new ShardKeyOptions();
 
-@Mixin
+    @Mixin
     private final FilterOptions filter = new FilterOptions();
 
     @Mixin

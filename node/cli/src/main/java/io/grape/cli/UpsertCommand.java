@@ -1,22 +1,22 @@
 package io.grape.cli;
 
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
-import io.grape.model.key.ShardKey;
-import io.grape.model.json.ShardKeyCodec;
-import io.grape.model.filter.Filter;
-import java.util.Optional;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.WriteResult;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
 import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
 import io.grape.model.update.Update;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,13 +60,14 @@ final class UpsertCommand extends PointsCommand {
                 .noEffectIf(mode == Update.Mode.INSERT_ONLY, "with --mode insert_only", "--where", "--filter");
         List<Item> points = JsonArguments.many("points", json, UpsertCommand::decode);
         Filter condition = filter.parse();
-Map<Optional<ShardKey>, List<Point>> byKey = new LinkedHashMap<>();
-points.forEach(item -> byKey.computeIfAbsent(Optional.ofNullable(item.key()), _ -> new ArrayList<>()).add(item.point()));
-List<Update> upserts = new ArrayList<>();
-byKey.forEach((key, owned) -> {
-Update upsert = write.guard(new Update.Upsert(owned, mode, condition));
-upserts.add(key.isPresent() ? upsert.shardKey(key.get()) : upsert);
-});
+        Map<Optional<ShardKey>, List<Point>> byKey = new LinkedHashMap<>();
+        points.forEach(item -> byKey.computeIfAbsent(Optional.ofNullable(item.key()), _ -> new ArrayList<>())
+                .add(item.point()));
+        List<Update> upserts = new ArrayList<>();
+        byKey.forEach((key, owned) -> {
+            Update upsert = write.guard(new Update.Upsert(owned, mode, condition));
+            upserts.add(key.isPresent() ? upsert.shardKey(key.get()) : upsert);
+        });
         try (GrapeClient client = options.connect()) {
             WriteResult result = write.apply(client.on(name), upserts);
             String summary = "Inserted " + result.inserted() + " and replaced " + result.replaced() + " of "
@@ -84,8 +85,8 @@ upserts.add(key.isPresent() ? upsert.shardKey(key.get()) : upsert);
             point.set("id", PointCodec.encodeId(PointId.parse(point.get("id").stringValue())));
         }
         ShardKey key = Input.of(tree).get("shardKey").orNull(ShardKeyCodec::key);
-return new Item(key, PointCodec.decodePoint(point.has("vector") ? point : point.set("vector", Trees.object())));
+        return new Item(key, PointCodec.decodePoint(point.has("vector") ? point : point.set("vector", Trees.object())));
     }
 
-private record Item(@Nullable ShardKey key, Point point) {}
+    private record Item(@Nullable ShardKey key, Point point) {}
 }

@@ -200,7 +200,8 @@ class BackupTest {
             CollectionClient restored = other.client().on("tenants");
             assertThat(restored.shardKeys()).containsAll(keys).contains(ShardKey.of("empty"));
             for (ShardKey key : keys) {
-                assertThat(restored.withShardKey(key).scrollAll(ScrollRequest.all().limit(500).withPayload(PayloadSelector.ALL)))
+                assertThat(restored.withShardKey(key)
+                                .scrollAll(ScrollRequest.all().limit(500).withPayload(PayloadSelector.ALL)))
                         .hasSize(200)
                         .allMatch(hit -> hit.payload().path("key").asString().equals(key.toString()));
             }

@@ -1,6 +1,5 @@
 package io.grape.cli;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.bulk.PointBatch;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the commands for schemas, reads and writes against one node. The collection {@code films} is read-only. */
@@ -241,79 +241,93 @@ class DataCommandsTest {
     }
 
     @Test
-void commandsStayWithinTheirShardKey() {
-assertThat(run("collection create tenants --dimension 1 --metric dot --sharding custom")).contains("sharding    custom");
-assertThat(run("collection shard-keys tenants --create 1 --create '1'")).contains("Created 2 of 2");
-run("upsert -c tenants --shard-key 1 --shard-key '1' {'id':1,'vector':[1]}");
-run("update -c tenants --shard-key 1 --atomic --batch [{'delete':{'filter':{}}},{'upsert':{'points':[{'id':2,'vector':[2]}]}}]");
+    void commandsStayWithinTheirShardKey() {
+        assertThat(run("collection create tenants --dimension 1 --metric dot --sharding custom"))
+                .contains("sharding    custom");
+        assertThat(run("collection shard-keys tenants --create 1 --create '1'")).contains("Created 2 of 2");
+        run("upsert -c tenants --shard-key 1 --shard-key '1' {'id':1,'vector':[1]}");
+        run(
+                "update -c tenants --shard-key 1 --atomic --batch [{'delete':{'filter':{}}},{'upsert':{'points':[{'id':2,'vector':[2]}]}}]");
 
-assertThat(ids("search -c tenants --vector 1 --shard-key 1")).containsExactly("2");
-assertThat(ids("query -c tenants {'shard_key':'1'}")).containsExactly("1");
-assertThat(run("get -c tenants 1")).contains("key '1'");
-assertThat(run(ExitCode.USAGE, "query -c tenants {'shard_key':'1'} --shard-key 1")).contains("remove one");
-String listed = run("collection scroll tenants --vectors --json");
-assertThat(run("upsert -c tenants `" + listed + "`")).contains("replaced 2 of 2");
+        assertThat(ids("search -c tenants --vector 1 --shard-key 1")).containsExactly("2");
+        assertThat(ids("query -c tenants {'shard_key':'1'}")).containsExactly("1");
+        assertThat(run("get -c tenants 1")).contains("key '1'");
+        assertThat(run(ExitCode.USAGE, "query -c tenants {'shard_key':'1'} --shard-key 1"))
+                .contains("remove one");
+        String listed = run("collection scroll tenants --vectors --json");
+        assertThat(run("upsert -c tenants `" + listed + "`")).contains("replaced 2 of 2");
 
-run(ExitCode.USAGE, "collection shard-keys tenants --delete 1");
-run("collection shard-keys tenants --delete 1 --yes");
-assertThat(run("collection shard-keys tenants")).isEqualTo("'1'\n");
-assertThat(run("collection count tenants")).isEqualTo("1\n");
-}
+        run(ExitCode.USAGE, "collection shard-keys tenants --delete 1");
+        run("collection shard-keys tenants --delete 1 --yes");
+        assertThat(run("collection shard-keys tenants")).isEqualTo("'1'\n");
+        assertThat(run("collection count tenants")).isEqualTo("1\n");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"parquet", "jsonl"})
-void exportAndImportPreserveShardKeys(String format) throws IOException {
-StringBuilder rows = new StringBuilder();
-for (String key : List.of("1", "'1'", "'\\'1\\''", "''", "'[1]'", "'acme'", "18446744073709551615")) {
-// More than a page, which ends among the points of one id.
-for (int id = 0; id < 600; id++) {
-rows.append("{'id':%d,'tenant':%s,'vector':[%d,1],'shard_key':%s}\n".formatted(id, key, id, key));
-}
-}
-String source = "keyed-" + format;
-String copy = "copied-" + format;
-assertThat(run("ingest " + file("tenants.jsonl", rows.toString()) + " --create --metric dot --shard-key-column tenant -c " + source)).contains("4,200 inserted, 0 replaced");
-run("collection shard-keys " + source + " --create unused");
-Path exported = directory.resolve("keyed." + format);
-run("export -c " + source + " " + exported);
-run("ingest " + exported + " --create -c " + copy);
+    @ParameterizedTest
+    @ValueSource(strings = {"parquet", "jsonl"})
+    void exportAndImportPreserveShardKeys(String format) throws IOException {
+        StringBuilder rows = new StringBuilder();
+        for (String key : List.of("1", "'1'", "'\\'1\\''", "''", "'[1]'", "'acme'", "18446744073709551615")) {
+            // More than a page, which ends among the points of one id.
+            for (int id = 0; id < 600; id++) {
+                rows.append("{'id':%d,'tenant':%s,'vector':[%d,1],'shard_key':%s}\n".formatted(id, key, id, key));
+            }
+        }
+        String source = "keyed-" + format;
+        String copy = "copied-" + format;
+        assertThat(run("ingest " + file("tenants.jsonl", rows.toString())
+                        + " --create --metric dot --shard-key-column tenant -c " + source))
+                .contains("4,200 inserted, 0 replaced");
+        run("collection shard-keys " + source + " --create unused");
+        Path exported = directory.resolve("keyed." + format);
+        run("export -c " + source + " " + exported);
+        run("ingest " + exported + " --create -c " + copy);
 
-assertThat(contents(copy)).hasSize(4200).isEqualTo(contents(source));
-assertThat(grape.client().on(copy).shardKeys()).hasSize(8).isEqualTo(grape.client().on(source).shardKeys());
-assertThat(run(ExitCode.CONFIGURATION, "ingest " + exported + " --shard-key a -c " + copy)).contains("their own keys");
-assertThat(run("export --shard-key 1 -c " + source + " " + exported)).contains("Exported 600 points");
-}
+        assertThat(contents(copy)).hasSize(4200).isEqualTo(contents(source));
+        assertThat(grape.client().on(copy).shardKeys())
+                .hasSize(8)
+                .isEqualTo(grape.client().on(source).shardKeys());
+        assertThat(run(ExitCode.CONFIGURATION, "ingest " + exported + " --shard-key a -c " + copy))
+                .contains("their own keys");
+        assertThat(run("export --shard-key 1 -c " + source + " " + exported)).contains("Exported 600 points");
+    }
 
-private static List<String> contents(String collection) {
-return run("collection scroll --vectors " + collection).replaceAll("version \\d+", "").lines().toList();
-}
+    private static List<String> contents(String collection) {
+        return run("collection scroll --vectors " + collection)
+                .replaceAll("version \\d+", "")
+                .lines()
+                .toList();
+    }
 
-@Test
-void generatedIdsReplaceOnlyTheSameRowsOfTheSameKey() throws IOException {
-String first = "ingest -c generated --create " + file("first.jsonl", "[1,0]\n[0,1]\n");
-String second = "ingest -c generated " + file("second.jsonl", "[1,0]\n[1,1]\n");
-assertThat(run(first + " --shard-key a --max-search-p99 1s")).contains("2 inserted");
-assertThat(run(second + " --shard-key a")).contains("2 inserted");
-assertThat(run(first + " --shard-key a")).contains("2 replaced");
+    @Test
+    void generatedIdsReplaceOnlyTheSameRowsOfTheSameKey() throws IOException {
+        String first = "ingest -c generated --create " + file("first.jsonl", "[1,0]\n[0,1]\n");
+        String second = "ingest -c generated " + file("second.jsonl", "[1,0]\n[1,1]\n");
+        assertThat(run(first + " --shard-key a --max-search-p99 1s")).contains("2 inserted");
+        assertThat(run(second + " --shard-key a")).contains("2 inserted");
+        assertThat(run(first + " --shard-key a")).contains("2 replaced");
 
-assertThat(run(first + " --shard-key b --first-id 0")).contains("2 inserted");
-assertThat(run(second + " --shard-key a --first-id 0")).contains("2 inserted");
-assertThat(run(first + " --shard-key b --first-id 0")).contains("2 replaced");
-assertThat(run(ExitCode.CONFIGURATION, second + " --shard-key b --first-id 0")).contains("point 1 of shard key 'b'");
-assertThat(run(ExitCode.CONFIGURATION, second)).contains("give --shard-key");
-}
+        assertThat(run(first + " --shard-key b --first-id 0")).contains("2 inserted");
+        assertThat(run(second + " --shard-key a --first-id 0")).contains("2 inserted");
+        assertThat(run(first + " --shard-key b --first-id 0")).contains("2 replaced");
+        assertThat(run(ExitCode.CONFIGURATION, second + " --shard-key b --first-id 0"))
+                .contains("point 1 of shard key 'b'");
+        assertThat(run(ExitCode.CONFIGURATION, second)).contains("give --shard-key");
+    }
 
-@Test
-void csvKeysAreTypedPerCellAndIdsMayRepeatAcrossThem() throws IOException {
-StringBuilder rows = new StringBuilder("id,tenant,vector\n");
-for (String key : List.of("1", "2", "3", "4", "5", "6", "7", "007", "true", "acme", "")) {
-rows.append("1,").append(key).append(",'[1,2]'\n");
-}
-run(ExitCode.CHECK_FAILED, "ingest -c cells --create --shard-key-column tenant " + file("cells.csv", rows.toString()));
-assertThat(run("collection shard-keys cells --json")).isEqualTo("[1,2,3,4,5,6,7,'007','acme','true']\n");
-}
+    @Test
+    void csvKeysAreTypedPerCellAndIdsMayRepeatAcrossThem() throws IOException {
+        StringBuilder rows = new StringBuilder("id,tenant,vector\n");
+        for (String key : List.of("1", "2", "3", "4", "5", "6", "7", "007", "true", "acme", "")) {
+            rows.append("1,").append(key).append(",'[1,2]'\n");
+        }
+        run(
+                ExitCode.CHECK_FAILED,
+                "ingest -c cells --create --shard-key-column tenant " + file("cells.csv", rows.toString()));
+        assertThat(run("collection shard-keys cells --json")).isEqualTo("[1,2,3,4,5,6,7,'007','acme','true']\n");
+    }
 
-private static void load(String name, int points, int dimension) {
+    private static void load(String name, int points, int dimension) {
         Random random = new Random(1);
         PointBatch batch = new PointBatch(dimension);
         float[] vector = new float[dimension];

@@ -121,8 +121,8 @@ class RebalanceCommandTest {
 
     private void assertReportsOversizedKey(GrapeClient client) {
         client.dropCollection("points");
-        CollectionClient tenants = client.on(
-                client.createCollection("tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY)));
+        CollectionClient tenants = client.on(client.createCollection(
+                "tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY)));
         tenants.createShardKey(ShardKey.of("acme"));
         tenants.withShardKey(ShardKey.of("acme"))
                 .upsert(IntStream.range(0, 30)

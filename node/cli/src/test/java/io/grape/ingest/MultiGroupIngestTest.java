@@ -1,7 +1,5 @@
 package io.grape.ingest;
 
-import io.grape.model.key.ShardKey;
-import io.grape.mapping.MappingOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +15,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputFiles;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.ReadOptions;
+import io.grape.mapping.MappingOptions;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
@@ -104,9 +104,10 @@ class MultiGroupIngestTest {
     private static IngestResult run(long clientId, CollectionInfo collection, Path file, IngestCheckpoint from)
             throws IOException {
         return run(clientId, collection, Inputs.inspect(List.of(file), ReadOptions.DEFAULTS), from);
-}
+    }
 
-private static IngestResult run(long clientId, CollectionInfo collection, Inputs inputs, IngestCheckpoint from) throws IOException {
+    private static IngestResult run(long clientId, CollectionInfo collection, Inputs inputs, IngestCheckpoint from)
+            throws IOException {
         IngestPlan plan = new IngestPlan(inputs, inputs.numberFrom(0), 20);
         IngestLanes lanes = IngestLanes.of(client.shards().table());
         try (GrapeClient writer = GrapeClient.connect(
@@ -169,22 +170,25 @@ private static IngestResult run(long clientId, CollectionInfo collection, Inputs
     }
 
     @Test
-void resumeDeduplicatesWritesUnderShardKeys() throws IOException {
-StringBuilder rows = new StringBuilder();
-for (int row = 0; row < 120; row++) { rows.append("{\"tenant\": ").append(row % 12).append(", \"vector\": [1, 2]}\n"); }
-Inputs inputs = Inputs.inspect(List.of(Files.writeString(directory.resolve("keyed.jsonl"), rows)),
-new ReadOptions(null, MappingOptions.DEFAULTS.shardKeyColumn("tenant"), null, null, null));
-CollectionInfo collection = client.createCollection("keyed", inputs.schema(Metric.DOT));
-IngestCheckpoint initial = IngestCheckpoint.initial("f", 4712);
-assertThat(run(4712, collection, inputs, initial).inserted()).isEqualTo(120);
-client.on(collection).withShardKey(ShardKey.of(5)).delete(17);
+    void resumeDeduplicatesWritesUnderShardKeys() throws IOException {
+        StringBuilder rows = new StringBuilder();
+        for (int row = 0; row < 120; row++) {
+            rows.append("{\"tenant\": ").append(row % 12).append(", \"vector\": [1, 2]}\n");
+        }
+        Inputs inputs = Inputs.inspect(
+                List.of(Files.writeString(directory.resolve("keyed.jsonl"), rows)),
+                new ReadOptions(null, MappingOptions.DEFAULTS.shardKeyColumn("tenant"), null, null, null));
+        CollectionInfo collection = client.createCollection("keyed", inputs.schema(Metric.DOT));
+        IngestCheckpoint initial = IngestCheckpoint.initial("f", 4712);
+        assertThat(run(4712, collection, inputs, initial).inserted()).isEqualTo(120);
+        client.on(collection).withShardKey(ShardKey.of(5)).delete(17);
 
-assertThat(run(4712, collection, inputs, initial).inserted()).isEqualTo(120);
-assertThat(client.on(collection).count().points()).isEqualTo(119);
-assertThat(client.on(collection).shardKeys()).hasSize(12);
-}
+        assertThat(run(4712, collection, inputs, initial).inserted()).isEqualTo(120);
+        assertThat(client.on(collection).count().points()).isEqualTo(119);
+        assertThat(client.on(collection).shardKeys()).hasSize(12);
+    }
 
-/** Reproduces the importer's batching and returns the first row after the given number of batches. */
+    /** Reproduces the importer's batching and returns the first row after the given number of batches. */
     private static long rowAfter(long batches, CollectionInfo collection) {
         IngestLanes lanes = IngestLanes.of(client.shards().table());
         int[] counts = new int[lanes.count()];

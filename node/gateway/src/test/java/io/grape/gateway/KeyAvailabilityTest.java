@@ -29,14 +29,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Stops one of three nodes, and with it the only replica of a data group. */
 class KeyAvailabilityTest {
     private static final int STOPPED_NODE = 2;
-    private static final List<ShardKey> KEYS = LongStream.range(0, 40).mapToObj(ShardKey::of).toList();
+    private static final List<ShardKey> KEYS =
+            LongStream.range(0, 40).mapToObj(ShardKey::of).toList();
 
     @Test
     void keyWorksWhileAnotherDataGroupIsDown(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.start(directory, 3, 1, false);
                 GrapeClient early = connect(cluster)) {
-            Wait.until("one data group on each node", () -> hasOneGroupPerNode(early.shards().table()));
-            int id = early.createCollection("tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY)).id();
+            Wait.until(
+                    "one data group on each node",
+                    () -> hasOneGroupPerNode(early.shards().table()));
+            int id = early.createCollection(
+                            "tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY))
+                    .id();
             // The gateway runs on node 0, so it has to reach another node.
             ShardKey up = keyOn(1, early.shards().table(), id);
             ShardKey down = keyOn(STOPPED_NODE, early.shards().table(), id);
@@ -63,7 +68,9 @@ class KeyAvailabilityTest {
         withFallback.upsert(Point.of(2, new float[] {2}, Map.of("n", 2)));
 
         assertThat(withFallback.count().points()).isEqualTo(2);
-        assertThat(tenants.withShardKey(up).query(QueryRequest.nearest(new float[] {1})).hits())
+        assertThat(tenants.withShardKey(up)
+                        .query(QueryRequest.nearest(new float[] {1}))
+                        .hits())
                 .extracting(Hit::shardKey)
                 .containsExactly(up, up);
         tenants.deleteShardKey(up);
@@ -81,7 +88,10 @@ class KeyAvailabilityTest {
                 POST /points/query {KEY,'query':2} 'id':3
                 POST /shards/delete {KEY} true
                 """;
-        for (String line : script.replace("KEY", "'shard_key':" + key).replace('\'', '"').lines().toList()) {
+        for (String line : script.replace("KEY", "'shard_key':" + key)
+                .replace('\'', '"')
+                .lines()
+                .toList()) {
             String[] words = line.split(" ", -1);
             HttpResponse<String> response = cluster.send(words[0], "/collections/tenants" + words[1], words[2]);
             assertThat(response.body()).as(line).contains(words[3]);
@@ -90,16 +100,25 @@ class KeyAvailabilityTest {
     }
 
     private static GrapeClient connect(TestCluster cluster) {
-        return GrapeClient.connect(cluster.node(0).clientConfig().requestTimeout(Duration.ofSeconds(60)).build());
+        return GrapeClient.connect(cluster.node(0)
+                .clientConfig()
+                .requestTimeout(Duration.ofSeconds(60))
+                .build());
     }
 
     private static boolean hasOneGroupPerNode(ShardTable table) {
-        return table.groups().stream().map(group -> group.members()).toList().containsAll(List.of(List.of(0), List.of(1), List.of(2)));
+        return table.groups().stream()
+                .map(group -> group.members())
+                .toList()
+                .containsAll(List.of(List.of(0), List.of(1), List.of(2)));
     }
 
     private static ShardKey keyOn(int node, ShardTable table, int collectionId) {
         return KEYS.stream()
-                .filter(key -> table.isMember(table.groupOf(table.shardOf(collectionId, new StoredIds(key).keyRecord().high(), 0)), node))
+                .filter(key -> table.isMember(
+                        table.groupOf(table.shardOf(
+                                collectionId, new StoredIds(key).keyRecord().high(), 0)),
+                        node))
                 .findFirst()
                 .orElseThrow();
     }

@@ -46,7 +46,7 @@ class ScopedKeyTest {
             "{'points':[{'id':1,'vector':[1]}]}",
             "{'operations':[{'delete':{'points':[1]}}]}",
             "{'searches':[]}",
-"{'shard_key':'a'}",
+            "{'shard_key':'a'}",
             "{'vector':[1],'positive':[1],'target':1,'context':[],'limit':1,'group_by':'a','group_size':1}",
             "{'field_name':'a','field_schema':'keyword'}",
             "{'dense':{'size':1,'distance':'Dot'}}");

@@ -91,7 +91,9 @@ class GraphSearchSystemTest {
     void eachOfSeveralGroupsLowersOnlyTheServersDefaultEf() {
         try (GrapeClient client = start(2)) {
             CollectionClient points = client.on(client.createCollection("points", DIMENSION, Metric.EUCLIDEAN));
-            points.upsert(IntStream.range(0, POINTS).mapToObj(id -> Point.of(id, vector(id))).toList());
+            points.upsert(IntStream.range(0, POINTS)
+                    .mapToObj(id -> Point.of(id, vector(id)))
+                    .toList());
             QueryRequest compact = QueryRequest.nearest(vector(-1));
             Wait.until("the graphs", () -> !efs(points, compact).contains(0));
             assertThat(efs(points, compact)).containsExactly(91, 91);
@@ -105,7 +107,9 @@ class GraphSearchSystemTest {
     }
 
     private static List<Integer> efs(CollectionClient points, QueryRequest request) {
-        return points.query(request).plans().stream().map(group -> group.plan().ef()).toList();
+        return points.query(request).plans().stream()
+                .map(group -> group.plan().ef())
+                .toList();
     }
 
     private GrapeClient start() {

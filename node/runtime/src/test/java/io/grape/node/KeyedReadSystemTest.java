@@ -67,7 +67,8 @@ class KeyedReadSystemTest {
             .mapToObj(i -> i < 60 ? PointId.of(i) : PointId.of(new UUID(-1000 + i / 2, i)))
             .toList();
     private static final QueryRequest DENSE = QueryRequest.nearest(1, 2).limit(90);
-    private static final QueryRequest TEXT = QueryRequest.text("w1 w2").using("words").limit(70);
+    private static final QueryRequest TEXT =
+            QueryRequest.text("w1 w2").using("words").limit(70);
     private static final QueryRequest ID_ORDER = QueryRequest.of(new Query.IdOrder());
 
     /** All of these have many ties. */
@@ -89,8 +90,17 @@ class KeyedReadSystemTest {
     static void start(@TempDir Path directory) {
         NodeConfig base = NodeConfig.single(directory, TestPorts.free());
         NodeConfig config = new NodeConfig(
-                base.nodeId(), base.members(), base.dataDirectory(), base.syncPolicy(), base.timing(), base.journal(),
-                base.aeron(), base.limits(), new GroupSettings(64, 3), base.index(), base.operation());
+                base.nodeId(),
+                base.members(),
+                base.dataDirectory(),
+                base.syncPolicy(),
+                base.timing(),
+                base.journal(),
+                base.aeron(),
+                base.limits(),
+                new GroupSettings(64, 3),
+                base.index(),
+                base.operation());
         node = EmbeddedGrape.start(config, builder -> builder.requestTimeout(Duration.ofSeconds(60)));
         client = node.client();
         all = client.on(client.createCollection("keyed", SCHEMA.sharding(Sharding.BY_KEY)));
@@ -131,7 +141,9 @@ class KeyedReadSystemTest {
 
     private static void assertFailsWith(ErrorCode code, Runnable call) {
         assertThatThrownBy(call::run)
-                .isInstanceOfSatisfying(GrapeException.class, failure -> assertThat(failure.code()).isEqualTo(code));
+                .isInstanceOfSatisfying(
+                        GrapeException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(code));
     }
 
     private static List<Hit> hitsOf(List<HitGroup> groups) {
@@ -139,7 +151,9 @@ class KeyedReadSystemTest {
     }
 
     private static int shardOf(ShardKey key) {
-        return client.shards().table().shardOf(all.collection().id(), new StoredIds(key).keyRecord().high(), 0);
+        return client.shards()
+                .table()
+                .shardOf(all.collection().id(), new StoredIds(key).keyRecord().high(), 0);
     }
 
     @Test
@@ -148,25 +162,34 @@ class KeyedReadSystemTest {
         for (QueryRequest query : RANKINGS) {
             assertLikeReference(points -> points.queryAsync(query).join());
             assertLikeReference(points -> points.query(query.where(listed).offset(3)));
-            assertLikeReference(points -> hitsOf(points.queryGroups(query.limit(4).groupBy("n").groupSize(9))));
+            assertLikeReference(points ->
+                    hitsOf(points.queryGroups(query.limit(4).groupBy("n").groupSize(9))));
         }
-        assertLikeReference(points -> hitsOf(points.queryGroups(DENSE.where(listed).groupBy("n"))));
+        assertLikeReference(
+                points -> hitsOf(points.queryGroups(DENSE.where(listed).groupBy("n"))));
         assertLikeReference(points -> points.query(QueryRequest.formula(new Expression.Condition(listed), DENSE)));
         assertLikeReference(points -> points.query(DENSE.limit(10).mmr(0.5f, 50)));
-        assertLikeReference(points -> points.query(QueryRequest.rrf(QueryRequest.recommend(IDS.subList(58, 62), List.of()))));
+        assertLikeReference(
+                points -> points.query(QueryRequest.rrf(QueryRequest.recommend(IDS.subList(58, 62), List.of()))));
     }
 
     @Test
     void keyIsListedAndCountedLikeACollectionOfItsOwn() {
         assertLikeReference(points -> points.scrollAll(ScrollRequest.all().limit(37)));
-        assertLikeReference(points -> points.scroll(ScrollRequest.all().offset(IDS.get(99))).points());
-        assertLikeReference(points -> points.retrieveAsync(RetrieveRequest.of(IDS.reversed())).join());
+        assertLikeReference(
+                points -> points.scroll(ScrollRequest.all().offset(IDS.get(99))).points());
+        assertLikeReference(points ->
+                points.retrieveAsync(RetrieveRequest.of(IDS.reversed())).join());
         CollectionClient one = all.withShardKey(KEY);
         assertThat(one.count().points()).isEqualTo(IDS.size());
         assertThat(one.facet(FacetRequest.of("n"))).isEqualTo(reference.facet(FacetRequest.of("n")));
         MatrixRequest matrix = MatrixRequest.of(99, 3).where(Filter.hasId(IDS.subList(55, 75)));
         assertThat(one.matrix(matrix)).isEqualTo(reference.matrix(matrix));
-        assertThat(all.matrix(matrix).ids()).isNotEmpty().isSorted().doesNotHaveDuplicates().isSubsetOf(IDS);
+        assertThat(all.matrix(matrix).ids())
+                .isNotEmpty()
+                .isSorted()
+                .doesNotHaveDuplicates()
+                .isSubsetOf(IDS);
     }
 
     @Test
@@ -174,7 +197,8 @@ class KeyedReadSystemTest {
         for (QueryRequest query : RANKINGS) {
             List<String> first = describe(all.query(query));
             assertThat(first).isEqualTo(describe(all.query(query.limit(2000))).subList(0, query.limit()));
-            assertThat(describe(all.query(query.shardKey(new ShardKeySelector.Keys(KEYS))))).isEqualTo(first);
+            assertThat(describe(all.query(query.shardKey(new ShardKeySelector.Keys(KEYS)))))
+                    .isEqualTo(first);
         }
     }
 
@@ -185,7 +209,8 @@ class KeyedReadSystemTest {
                 .extracting(Hit::shardKey)
                 .containsExactlyInAnyOrderElementsOf(KEYS);
         // Each round must exclude only the point that it has seen, not its id.
-        assertThat(hitsOf(all.queryGroups(QueryRequest.rrf(oneId.limit(1)).groupBy("key").groupSize(1))))
+        assertThat(hitsOf(all.queryGroups(
+                        QueryRequest.rrf(oneId.limit(1)).groupBy("key").groupSize(1))))
                 .extracting(Hit::shardKey)
                 .containsExactlyInAnyOrderElementsOf(KEYS);
         assertThat(all.count().points()).isEqualTo(KEYS.size() * IDS.size());
@@ -211,8 +236,12 @@ class KeyedReadSystemTest {
         batch.add(TEXT.shardKey(ShardKeySelector.of()));
         batch.add(QueryRequest.rrf(DENSE, TEXT));
         for (CollectionClient points : List.of(all, all.withShardKey(KEY))) {
-            assertThat(points.queryBatch(batch).stream().map(KeyedReadSystemTest::describe).toList())
-                    .isEqualTo(batch.stream().map(query -> describe(points.query(query))).toList());
+            assertThat(points.queryBatch(batch).stream()
+                            .map(KeyedReadSystemTest::describe)
+                            .toList())
+                    .isEqualTo(batch.stream()
+                            .map(query -> describe(points.query(query)))
+                            .toList());
         }
         assertThat(all.query(batch.get(KEYS.size())).hits()).isEmpty();
     }
@@ -222,8 +251,10 @@ class KeyedReadSystemTest {
         LookupFrom other = new LookupFrom("keyed", null, ShardKeySelector.of(KEYS.getFirst()));
         Vector example = pointsOf(KEYS.getFirst()).get(70).vectors().get("");
         CollectionClient one = all.withShardKey(KEY);
-        assertThat(describe(one.query(QueryRequest.nearest(IDS.get(70)).lookupFrom(other).limit(999))))
-                .isEqualTo(describe(reference.query(QueryRequest.nearest(example).limit(999))));
+        assertThat(describe(one.query(
+                        QueryRequest.nearest(IDS.get(70)).lookupFrom(other).limit(999))))
+                .isEqualTo(
+                        describe(reference.query(QueryRequest.nearest(example).limit(999))));
         assertThat(one.queryGroups(DENSE.groupBy("n").lookup(GroupsRequest.Lookup.in("keyed"))))
                 .extracting(group -> group.lookup().shardKey())
                 .containsOnly(KEY);
@@ -231,13 +262,17 @@ class KeyedReadSystemTest {
 
     @Test
     void unknownKeyIsAnErrorUnlessItHasAFallback() {
-        assertFailsWith(ErrorCode.UNKNOWN_SHARD_KEY, () -> all.query(DENSE.shardKey(ShardKeySelector.of(KEY, UNKNOWN))));
-        assertFailsWith(ErrorCode.UNKNOWN_SHARD_KEY, () -> all.withShardKey(UNKNOWN).count());
+        assertFailsWith(
+                ErrorCode.UNKNOWN_SHARD_KEY, () -> all.query(DENSE.shardKey(ShardKeySelector.of(KEY, UNKNOWN))));
+        assertFailsWith(
+                ErrorCode.UNKNOWN_SHARD_KEY, () -> all.withShardKey(UNKNOWN).count());
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> reference.withShardKey(KEY).count());
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> reference.withShardKey(KEY).query(DENSE));
         for (ShardKeySelector selector : List.of(
                 new ShardKeySelector.WithFallback(UNKNOWN, KEY), new ShardKeySelector.WithFallback(KEY, UNKNOWN))) {
-            assertThat(all.query(DENSE.shardKey(selector)).hits()).extracting(Hit::shardKey).containsOnly(KEY);
+            assertThat(all.query(DENSE.shardKey(selector)).hits())
+                    .extracting(Hit::shardKey)
+                    .containsOnly(KEY);
         }
         assertThat(all.shardKeys()).isEqualTo(KEYS);
         assertThat(reference.shardKeys()).isEmpty();
@@ -246,8 +281,8 @@ class KeyedReadSystemTest {
     @Test
     void compactReadsOfAClientThatKnowsNoKeysAreRejected() {
         CollectionInfo keyed = all.collection();
-        CollectionClient unaware = client.on(new CollectionInfo(
-                new CollectionDefinition(keyed.id(), keyed.name(), List.of(), SCHEMA, 0), 0, 0, 0));
+        CollectionClient unaware = client.on(
+                new CollectionInfo(new CollectionDefinition(keyed.id(), keyed.name(), List.of(), SCHEMA, 0), 0, 0, 0));
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> unaware.query(DENSE));
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> unaware.retrieve(RetrieveRequest.of(1)));
     }
@@ -265,7 +300,11 @@ class KeyedReadSystemTest {
             assertThat(count.positions()).hasSize(1);
             return count.positions().getFirst().groupId() == destination;
         });
-        assertThat(all.withShardKey(KEY).withConsistency(Consistency.LOCAL).count().points()).isEqualTo(IDS.size());
+        assertThat(all.withShardKey(KEY)
+                        .withConsistency(Consistency.LOCAL)
+                        .count()
+                        .points())
+                .isEqualTo(IDS.size());
     }
 
     @Test

@@ -44,7 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 class KeyedWritesSystemTest {
     private static final Selector ALL = where(Filter.all());
     private static final ShardKey ABSENT = ShardKey.of("absent");
-    private static final List<ShardKey> KEYS = LongStream.range(0, 40).mapToObj(ShardKey::of).toList();
+    private static final List<ShardKey> KEYS =
+            LongStream.range(0, 40).mapToObj(ShardKey::of).toList();
 
     private CollectionClient tenants;
     private ShardKey first;
@@ -57,11 +58,17 @@ class KeyedWritesSystemTest {
                 GrapeClient client = testNode.connect()) {
             createKeys(client);
             tenants.withShardKeys(ShardKeySelector.of(first, second))
-                    .upsert(Point.of(1, new float[] {1}, Map.of("n", 0)), new Point(PointId.of(new UUID(-1, 1)), Map.of(), Payloads.of(Map.of("n", 0))));
+                    .upsert(
+                            Point.of(1, new float[] {1}, Map.of("n", 0)),
+                            new Point(PointId.of(new UUID(-1, 1)), Map.of(), Payloads.of(Map.of("n", 0))));
             Update increment = Update.increment(ALL, "n", 1);
             var positions = tenants.withShardKey(first).update(increment).positions();
             assertThat(positions).extracting(Position::groupId).containsExactly(1);
-            assertThat(client.changes(positions.getFirst()).poll(Duration.ofSeconds(10)).getFirst().batch().operations())
+            assertThat(client.changes(positions.getFirst())
+                            .poll(Duration.ofSeconds(10))
+                            .getFirst()
+                            .batch()
+                            .operations())
                     .containsExactly(increment.shardKey(first));
             assertCounters(1, 0);
 
@@ -69,8 +76,10 @@ class KeyedWritesSystemTest {
             client.shards().move(shard, 1);
             Wait.until("the migration", () -> client.shards().table().groupOf(shard) == 1);
             assertCounters(1, 0);
-            tenants.withShardKeys(new ShardKeySelector.WithFallback(first, second)).update(increment);
-            tenants.withShardKeys(new ShardKeySelector.WithFallback(ABSENT, second)).update(increment);
+            tenants.withShardKeys(new ShardKeySelector.WithFallback(first, second))
+                    .update(increment);
+            tenants.withShardKeys(new ShardKeySelector.WithFallback(ABSENT, second))
+                    .update(increment);
             assertCounters(2, 1);
 
             tenants.addVector("more", VectorSpec.sparse());
@@ -112,24 +121,39 @@ class KeyedWritesSystemTest {
         Position start = tenants.withShardKey(first).delete(99).positions().getFirst();
         StoredIds stored = new StoredIds(first);
         ExpandableArrayBuffer rows = new ExpandableArrayBuffer();
-        int length = new Row().reset(stored.keyRecord().high(), 0, 1).putOpaque(Column.SHARD_KEY, first.toBytes()).encode(rows, 0);
-        length += new Row().reset(stored.of(PointId.of(5)).high(), 5, 1)
+        int length = new Row()
+                .reset(stored.keyRecord().high(), 0, 1)
+                .putOpaque(Column.SHARD_KEY, first.toBytes())
+                .encode(rows, 0);
+        length += new Row()
+                .reset(stored.of(PointId.of(5)).high(), 5, 1)
                 .putPayload(Payloads.toBytes(Payloads.of(Map.of("n", 1))))
-                .putOpaque(Column.KEYED_ID, new KeyedId(first, PointId.of(5)).toBytes()).encode(rows, length);
+                .putOpaque(Column.KEYED_ID, new KeyedId(first, PointId.of(5)).toBytes())
+                .encode(rows, length);
         client.bulk().rows(tenants.collection()).write(EncodedRow.split(ByteBuffer.wrap(rows.byteArray(), 0, length)));
 
         Change restored = client.changes(start).poll(Duration.ofSeconds(10)).getFirst();
-        assertThat(restored.points()).extracting(hit -> new KeyedId(hit.shardKey(), hit.id())).containsExactly(new KeyedId(first, PointId.of(5)));
+        assertThat(restored.points())
+                .extracting(hit -> new KeyedId(hit.shardKey(), hit.id()))
+                .containsExactly(new KeyedId(first, PointId.of(5)));
         assertThat(restored.batch().operations()).containsExactly(Update.KeyChange.CREATE_IF_ABSENT.shardKey(first));
     }
 
     private ShardKey keyIn(GrapeClient client, int group) {
         ShardTable table = client.shards().table();
-        return KEYS.stream().filter(key -> table.groupOf(shardOf(client, key)) == group).findFirst().orElseThrow();
+        return KEYS.stream()
+                .filter(key -> table.groupOf(shardOf(client, key)) == group)
+                .findFirst()
+                .orElseThrow();
     }
 
     private int shardOf(GrapeClient client, ShardKey key) {
-        return client.shards().table().shardOf(tenants.collection().id(), new StoredIds(key).keyRecord().high(), 0);
+        return client.shards()
+                .table()
+                .shardOf(
+                        tenants.collection().id(),
+                        new StoredIds(key).keyRecord().high(),
+                        0);
     }
 
     private void assertCounters(int ofFirst, int ofSecond) {
@@ -140,6 +164,8 @@ class KeyedWritesSystemTest {
 
     /** Counts the points that a write selects. */
     private long countWith(ShardKey key, int n) {
-        return tenants.withShardKey(key).update(Update.setPayload(where(field("n").eq(n)), Map.of("seen", true))).changed();
+        return tenants.withShardKey(key)
+                .update(Update.setPayload(where(field("n").eq(n)), Map.of("seen", true)))
+                .changed();
     }
 }

@@ -71,14 +71,17 @@ class PayloadIndexSystemTest {
                         .toList());
                 int followerId = leaderOf(client) % 3 + 1;
                 CollectionClient follower = chunks.onNode(followerId).withConsistency(Consistency.LINEARIZABLE);
-                Wait.until("the follower", () -> chunks.onNode(followerId).count().points() == 1500);
+                Wait.until(
+                        "the follower", () -> chunks.onNode(followerId).count().points() == 1500);
                 for (int i = 0; i < 4; i++) {
                     Filter user = WhereParser.parse("user = " + (10 + i));
                     assertThat(follower.count(user).points()).isEqualTo(5);
-                    follower.queryGroups(QueryRequest.nearest(1f, 0f).limit(2 + i).groupBy("page"));
+                    follower.queryGroups(
+                            QueryRequest.nearest(1f, 0f).limit(2 + i).groupBy("page"));
                     chunks.delete(Selector.where(WhereParser.parse("metadata.source = 's" + i + "'")));
                 }
-                Wait.until("the report", () -> chunks.describe().automaticIndexes().size() == 3);
+                Wait.until(
+                        "the report", () -> chunks.describe().automaticIndexes().size() == 3);
                 assertThat(chunks.describe().automaticIndexes()).containsExactly("metadata.source", "page", "user");
                 assertThat(chunks.describe().schema().indexes()).isEmpty();
                 assertThatThrownBy(() -> chunks.facet(FacetRequest.of("user")))
@@ -95,7 +98,8 @@ class PayloadIndexSystemTest {
                 }
                 chunks.compact();
                 Wait.until("indexing", () -> chunks.describe().unindexedPayloads() == 0);
-                assertThat(chunks.onNode(leaderOf(client)).query(probe).explain()).contains("user (automatic)");
+                assertThat(chunks.onNode(leaderOf(client)).query(probe).explain())
+                        .contains("user (automatic)");
                 assertThat(chunks.query(probe).hits())
                         .extracting(hit -> hit.id().number())
                         .containsExactly(4L);

@@ -123,7 +123,9 @@ class ThreadingSystemTest {
             start(nodes, 1, 2);
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
-                assertThat(client.groupIds()).as("groups of a new node with two pipelines").containsExactly(1);
+                assertThat(client.groupIds())
+                        .as("groups of a new node with two pipelines")
+                        .containsExactly(1);
                 long[] threadIds = Thread.getAllStackTraces().keySet().stream()
                         .filter(thread -> thread.getName().matches("(pipeline|apply)-."))
                         .mapToLong(Thread::threadId)

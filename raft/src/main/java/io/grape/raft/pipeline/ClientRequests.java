@@ -116,7 +116,8 @@ final class ClientRequests {
 
     @HotPath
     private void followerRead(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
-        long timeoutNs = FOLLOWER_READ_HEARTBEATS * group.group.config().timing().heartbeatIntervalNs();
+        long timeoutNs =
+                FOLLOWER_READ_HEARTBEATS * group.group.config().timing().heartbeatIntervalNs();
         long token = group.allowsFollowerReads.getAsBoolean()
                 ? reads.add(event, group, body, offset, -1, nowNs + Math.min(timeoutNs, readTimeoutNs))
                 : -1;

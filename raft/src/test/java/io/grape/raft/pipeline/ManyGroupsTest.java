@@ -190,8 +190,8 @@ class ManyGroupsTest {
                     VoteReplyDecoder.groupIdEncodingOffset(),
                     AppendEntriesDecoder.groupIdEncodingOffset(),
                     AppendReplyDecoder.groupIdEncodingOffset(),
-                        ReadIndexRequestDecoder.groupIdEncodingOffset(),
-                        ReadIndexResponseDecoder.groupIdEncodingOffset(),
+                    ReadIndexRequestDecoder.groupIdEncodingOffset(),
+                    ReadIndexResponseDecoder.groupIdEncodingOffset(),
                     TimeoutNowDecoder.groupIdEncodingOffset(),
                     InstallSnapshotDecoder.groupIdEncodingOffset(),
                     InstallSnapshotReplyDecoder.groupIdEncodingOffset()

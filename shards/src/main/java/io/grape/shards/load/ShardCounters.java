@@ -73,7 +73,10 @@ public final class ShardCounters {
 
     /** Returns the sum of all reads, searches and writes. The total is updated after the per-shard counters. */
     public long total() {
-        return reads.getAcquire(totalIndex) + writes.getAcquire(totalIndex) + keyedSearches.getAcquire(totalIndex) + searches;
+        return reads.getAcquire(totalIndex)
+                + writes.getAcquire(totalIndex)
+                + keyedSearches.getAcquire(totalIndex)
+                + searches;
     }
 
     /** Returns the number of searches in the group. */

@@ -10,7 +10,11 @@ package io.grape.shards.migration;
  * @param inPlace state of the rows that are imported in place
  */
 public record DestinationView(
-        ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification, InPlaceProgress inPlace) {
+        ShardOwnershipState ownership,
+        int rounds,
+        long lastRoundRows,
+        Verification verification,
+        InPlaceProgress inPlace) {
     /** Creates the view of a destination that has no rows in place. */
     public DestinationView(ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
         this(ownership, rounds, lastRoundRows, verification, InPlaceProgress.NONE);

@@ -110,7 +110,8 @@ final class UnevenBalancer {
         candidates = 0;
         boolean mayImprove = Arrays.stream(before).anyMatch(excess -> excess > limits.startDeviation());
         while (mayImprove && candidates < MAX_CANDIDATES) {
-            mayImprove = relieveOneGroup(measure, false, maxGroupBytes) || relieveOneGroup(measure, true, maxGroupBytes);
+            mayImprove =
+                    relieveOneGroup(measure, false, maxGroupBytes) || relieveOneGroup(measure, true, maxGroupBytes);
         }
         // If the target is out of reach, noise in the measurements would otherwise cause moves forever.
         double gain = sumOfSquares(before) - sumOfSquares(measure.excesses());

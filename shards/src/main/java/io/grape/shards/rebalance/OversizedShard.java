@@ -21,7 +21,8 @@ public record OversizedShard(int shard, double sizeRatio, double loadRatio) {
     /** Returns the worst such shards of a cluster with the given number of data groups, in descending order. */
     public static List<OversizedShard> find(UnitStats stats, int groups, PlannerLimits limits) {
         int shards = stats.unitCount();
-        double bytes = (double) IntStream.range(0, shards).mapToLong(stats::bytes).sum();
+        double bytes =
+                (double) IntStream.range(0, shards).mapToLong(stats::bytes).sum();
         double load = IntStream.range(0, shards).mapToDouble(stats::load).sum();
         double limit = 1 + limits.startDeviation();
         boolean isUneven = stats.hasUnevenSizes();

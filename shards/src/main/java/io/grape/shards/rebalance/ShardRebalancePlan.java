@@ -77,7 +77,8 @@ public record ShardRebalancePlan(Plan plan, List<RebalanceMove> moves, Plan.@Nul
     public String explain() {
         return size == null
                 ? plan.explain()
-                : plan.explain() + "Shards are uneven, so sizes are balanced instead of counts:\nsize     " + size + "\n";
+                : plan.explain() + "Shards are uneven, so sizes are balanced instead of counts:\nsize     " + size
+                        + "\n";
     }
 
     /**

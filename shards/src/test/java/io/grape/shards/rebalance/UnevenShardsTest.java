@@ -38,7 +38,9 @@ class UnevenShardsTest {
             UnitStats stats = new UnitStats(loads, bytes);
             // Group 4 is new, or all groups stay, or group 5 retires.
             int oldGroups = 3 + seed % 3;
-            int[] owners = IntStream.range(0, SHARDS).map(shard -> 1 + shard % oldGroups).toArray();
+            int[] owners = IntStream.range(0, SHARDS)
+                    .map(shard -> 1 + shard % oldGroups)
+                    .toArray();
 
             Placement after = plan(new Placement(1, owners), stats).after();
 
@@ -47,8 +49,11 @@ class UnevenShardsTest {
                 assertThat(Arrays.stream(totals)).as("seed %d", seed).allMatch(total -> total <= 1.1 * share);
             }
             assertThat(plan(after, stats).moves()).as("seed %d", seed).isEmpty();
-            assertThat(plan(after, stats.withoutLoad()).moves()).as("seed %d", seed).isEmpty();
-            assertThat(OversizedShard.find(stats, GROUPS.size(), PlannerLimits.DEFAULT)).isEmpty();
+            assertThat(plan(after, stats.withoutLoad()).moves())
+                    .as("seed %d", seed)
+                    .isEmpty();
+            assertThat(OversizedShard.find(stats, GROUPS.size(), PlannerLimits.DEFAULT))
+                    .isEmpty();
         }
     }
 
@@ -72,7 +77,8 @@ class UnevenShardsTest {
     void nearlyEmptyShardsAreBalancedByCount() {
         bytes[5] = MIB / 2;
         assertThat(totals(spreadFromOneGroup().plan().after(), shard -> 1)).containsOnly(32);
-        assertThat(OversizedShard.find(new UnitStats(loads, bytes), 4, PlannerLimits.DEFAULT)).isEmpty();
+        assertThat(OversizedShard.find(new UnitStats(loads, bytes), 4, PlannerLimits.DEFAULT))
+                .isEmpty();
     }
 
     @Test

@@ -192,8 +192,11 @@ final class MigrationChecker {
             throw violation(command, "is hidden by its owner");
         }
         ShardViews views = shards.views(shard);
-        boolean awaitsFirstChunk = views.destination().ownership().staging() != 0 && views.cursor().attempt() == 0;
-        if (!shards.owns(shard) && (!isHidden || awaitsFirstChunk) && content(shard, state).rows() > 0) {
+        boolean awaitsFirstChunk =
+                views.destination().ownership().staging() != 0 && views.cursor().attempt() == 0;
+        if (!shards.owns(shard)
+                && (!isHidden || awaitsFirstChunk)
+                && content(shard, state).rows() > 0) {
             throw violation(command, "has rows left in a group that does not own it");
         }
     }

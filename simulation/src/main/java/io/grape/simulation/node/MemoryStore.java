@@ -346,7 +346,8 @@ final class MemoryStore implements CollectionStore {
                     .filter(row -> hasVector(row, column.id()) && (filter == null || filter.test(row)))
                     .mapToObj(row -> new Hit(row, score(column, scorer.similarity(row))))
                     .filter(hit -> !(sign * hit.score() > sign * parameters.scoreLimit()))
-                    .sorted(Comparator.<Hit>comparingDouble(hit -> sign * hit.score()).thenComparing(tieOrder()))
+                    .sorted(Comparator.<Hit>comparingDouble(hit -> sign * hit.score())
+                            .thenComparing(tieOrder()))
                     .limit(k)
                     .toList();
             return new ExactHits(hits, rowCount());
@@ -361,7 +362,8 @@ final class MemoryStore implements CollectionStore {
             List<Hit> hits = rowsFrom(0, 0)
                     .filter(row -> hasVector(row, column.id()) && (filter == null || filter.test(row)))
                     .mapToObj(row -> new Hit(row, query.score().of(scorers, row)))
-                    .sorted(Comparator.<Hit>comparingDouble(hit -> 0 - hit.score()).thenComparing(tieOrder()))
+                    .sorted(Comparator.<Hit>comparingDouble(hit -> 0 - hit.score())
+                            .thenComparing(tieOrder()))
                     .limit(k)
                     .toList();
             return new ExactHits(hits, rowCount());

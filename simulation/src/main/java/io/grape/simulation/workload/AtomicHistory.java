@@ -188,7 +188,8 @@ public final class AtomicHistory {
 
     /** Returns a single-stage search or listing of all points. */
     public QueryRequest randomQuery(RandomGenerator random) {
-        QueryRequest query = random.nextBoolean() ? QueryRequest.nearest(new float[1]) : QueryRequest.of(new Query.IdOrder());
+        QueryRequest query =
+                random.nextBoolean() ? QueryRequest.nearest(new float[1]) : QueryRequest.of(new Query.IdOrder());
         query = query.limit(READ_LIMIT).withPayload(PayloadSelector.include(BALANCE, REVISION));
         return key == null ? query : query.shardKey(ShardKeySelector.of(key));
     }

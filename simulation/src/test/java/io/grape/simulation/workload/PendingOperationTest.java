@@ -40,7 +40,15 @@ class PendingOperationTest {
         }
         VirtualNetwork network = new VirtualNetwork(clock, random);
         SimClient client = new SimClient(
-                100, 3, clock, network, history, new Documents(4), AtomicWorkload.histories(1, 4), new NoOpListener(), random);
+                100,
+                3,
+                clock,
+                network,
+                history,
+                new Documents(4),
+                AtomicWorkload.histories(1, 4),
+                new NoOpListener(),
+                random);
         return new PendingOperation(client, history, clock, PendingOperation.Kind.READ, keys, operationIds);
     }
 

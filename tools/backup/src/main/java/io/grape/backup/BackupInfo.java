@@ -13,7 +13,13 @@ import java.util.Map;
  * @param isOneInstant whether it shows one instant; false if the cluster was below feature version 3 or had a
  *     full journal, or if release 0.2.0 made it
  */
-public record BackupInfo(String id, String clusterUid, Map<String, Long> collections, long bytes, long addedBytes, boolean isOneInstant) {
+public record BackupInfo(
+        String id,
+        String clusterUid,
+        Map<String, Long> collections,
+        long bytes,
+        long addedBytes,
+        boolean isOneInstant) {
     /** Stands for the UID of a cluster in which a node, or the backup command, was of release 0.2.0. */
     public static final String UNKNOWN_CLUSTER = "unknown";
 

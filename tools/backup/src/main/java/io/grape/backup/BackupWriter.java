@@ -222,7 +222,8 @@ final class BackupWriter {
 
     private Manifest.Range store(RowTransfer.Page page, List<Manifest.Chunk> oldChunks) {
         int keys = (int) page.rows().stream().filter(DecodedRow::isKeyRecord).count();
-        return new Manifest.Range(page.until(), RowTransfer.Digest.of(page.rows()), keys, chunksFor(page.rows(), oldChunks));
+        return new Manifest.Range(
+                page.until(), RowTransfer.Digest.of(page.rows()), keys, chunksFor(page.rows(), oldChunks));
     }
 
     private List<Manifest.Chunk> chunksFor(List<EncodedRow> rows, List<Manifest.Chunk> oldChunks) {

@@ -51,8 +51,8 @@ final class ManifestCodec {
         if (file.matches() && !List.of(VERSION, KEYED_VERSION).contains(file.group(1))) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    "backup " + id + " has format " + file.group(1) + ", but this version reads formats up to " + KEYED_VERSION
-                            + "; upgrade Grape");
+                    "backup " + id + " has format " + file.group(1) + ", but this version reads formats up to "
+                            + KEYED_VERSION + "; upgrade Grape");
         }
         if (!file.matches() || !file.group(2).equals(hexChecksum(file.group(3)))) {
             throw BackupRepository.corrupt("the manifest of backup " + id + " fails its checksum");

@@ -35,7 +35,12 @@ final class Restorer {
     private final Retries retries;
 
     /** @param mayOverwrite whether to replace existing collections and move existing aliases */
-    Restorer(GrapeClient client, BackupRepository repository, boolean mayOverwrite, BackupListener listener, Retries retries) {
+    Restorer(
+            GrapeClient client,
+            BackupRepository repository,
+            boolean mayOverwrite,
+            BackupListener listener,
+            Retries retries) {
         this.client = client;
         this.repository = repository;
         this.mayOverwrite = mayOverwrite;

@@ -1,24 +1,20 @@
 package io.grape.ingest;
 
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.Iterator;
-import io.grape.model.Checks;
-import io.grape.model.key.ShardKey;
-import io.grape.model.key.ShardKeySelector;
-import io.grape.model.schema.Sharding;
-import io.grape.client.CollectionClient;
-import io.grape.model.query.ScrollRequest;
-import io.grape.model.query.PayloadSelector;
 import com.github.luben.zstd.ZstdOutputStream;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.ExportFile;
+import io.grape.model.Checks;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.Hit;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.schema.Sharding;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +26,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -46,7 +46,7 @@ public final class Export {
     private final Path file;
     private final String name;
     private Filter filter = Filter.all();
-private List<ShardKey> shardKeys = List.of();
+    private List<ShardKey> shardKeys = List.of();
     private ProgressListener listener = ProgressListener.NONE;
 
     private Export(Path file, String name) {
@@ -76,17 +76,17 @@ private List<ShardKey> shardKeys = List.of();
     }
 
     /**
- * Selects the shard keys to export. Default: all.
- *
- * @throws io.grape.model.ModelException if the list is empty
- */
-public Export shardKeys(List<ShardKey> value) {
-Checks.range("number of shard keys", value.size(), 1, Integer.MAX_VALUE);
-shardKeys = List.copyOf(value);
-return this;
-}
+     * Selects the shard keys to export. Default: all.
+     *
+     * @throws io.grape.model.ModelException if the list is empty
+     */
+    public Export shardKeys(List<ShardKey> value) {
+        Checks.range("number of shard keys", value.size(), 1, Integer.MAX_VALUE);
+        shardKeys = List.copyOf(value);
+        return this;
+    }
 
-/** Sets the receiver of progress reports. */
+    /** Sets the receiver of progress reports. */
     public Export listener(ProgressListener value) {
         listener = value;
         return this;
@@ -102,11 +102,15 @@ return this;
     public long run(GrapeClient client, String collection) throws IOException {
         CollectionInfo info = client.collection(collection);
         int groups = client.shards().table().groups().size();
-        CollectionClient source = shardKeys.isEmpty() ? client.on(info) : client.on(info).withShardKeys(new ShardKeySelector.Keys(shardKeys));
-long total = source.count(filter).points();
+        CollectionClient source = shardKeys.isEmpty()
+                ? client.on(info)
+                : client.on(info).withShardKeys(new ShardKeySelector.Keys(shardKeys));
+        long total = source.count(filter).points();
         boolean hasKeys = info.schema().sharding() == Sharding.BY_KEY;
-List<ShardKey> emptyKeys = hasKeys && filter.isAll() ? emptyKeys(source) : List.of();
-Iterable<Hit> points = () -> hasKeys ? new KeyedExportCursor(source, filter, total, listener) : new ExportCursor(source, filter, groups, total, listener);
+        List<ShardKey> emptyKeys = hasKeys && filter.isAll() ? emptyKeys(source) : List.of();
+        Iterable<Hit> points = () -> hasKeys
+                ? new KeyedExportCursor(source, filter, total, listener)
+                : new ExportCursor(source, filter, groups, total, listener);
         String owner =
                 ProcessHandle.current().pid() + "-" + Thread.currentThread().threadId();
         Path partial = file.resolveSibling("." + file.getFileName() + "." + owner);
@@ -126,15 +130,18 @@ Iterable<Hit> points = () -> hasKeys ? new KeyedExportCursor(source, filter, tot
     }
 
     /** Returns the selected keys that have no points, which an import could not infer from the rows. */
-private List<ShardKey> emptyKeys(CollectionClient source) {
-Set<ShardKey> unseen = new LinkedHashSet<>(shardKeys.isEmpty() ? source.shardKeys() : shardKeys);
-ScrollRequest ids = ScrollRequest.all().withPayload(PayloadSelector.NONE).limit(ExportCursor.MAX_PAGE_POINTS);
-Iterator<Hit> points = source.scrollAll(ids).iterator();
-while (!unseen.isEmpty() && points.hasNext()) { unseen.remove(points.next().shardKey()); }
-return List.copyOf(unseen);
-}
+    private List<ShardKey> emptyKeys(CollectionClient source) {
+        Set<ShardKey> unseen = new LinkedHashSet<>(shardKeys.isEmpty() ? source.shardKeys() : shardKeys);
+        ScrollRequest ids =
+                ScrollRequest.all().withPayload(PayloadSelector.NONE).limit(ExportCursor.MAX_PAGE_POINTS);
+        Iterator<Hit> points = source.scrollAll(ids).iterator();
+        while (!unseen.isEmpty() && points.hasNext()) {
+            unseen.remove(points.next().shardKey());
+        }
+        return List.copyOf(unseen);
+    }
 
-private Writer writer(Path path) throws IOException {
+    private Writer writer(Path path) throws IOException {
         OutputStream out = new BufferedOutputStream(Files.newOutputStream(path), 1 << 16);
         if (name.endsWith(".gz")) {
             out = new GZIPOutputStream(out);

@@ -5,8 +5,8 @@ import io.grape.ingest.format.ReadOptions;
 import io.grape.ingest.format.RowSource;
 import io.grape.mapping.Ids;
 import io.grape.mapping.KeyValues;
-import io.grape.model.key.ShardKey;
 import io.grape.model.PointId;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.Names;
 import java.io.IOException;
@@ -76,13 +76,15 @@ public final class Import {
     }
 
     /**
- * Returns the shard key that an option or a CSV cell with this text stands for; see {@link KeyValues#parse}.
- *
- * @throws io.grape.model.ModelException if the text is too long
- */
-public static ShardKey shardKey(String text) { return RowSource.shardKey(KeyValues.parse(text)); }
+     * Returns the shard key that an option or a CSV cell with this text stands for; see {@link KeyValues#parse}.
+     *
+     * @throws io.grape.model.ModelException if the text is too long
+     */
+    public static ShardKey shardKey(String text) {
+        return RowSource.shardKey(KeyValues.parse(text));
+    }
 
-/** Sets whether to create the collection if it does not exist. Default: false. */
+    /** Sets whether to create the collection if it does not exist. Default: false. */
     public Import create(boolean value) {
         create = value;
         return this;

@@ -1,6 +1,5 @@
 package io.grape.ingest;
 
-import io.grape.model.key.ShardKey;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputRow;
@@ -9,6 +8,7 @@ import io.grape.ingest.format.ReadOptions;
 import io.grape.ingest.format.RowSource;
 import io.grape.model.ModelException;
 import io.grape.model.Point;
+import io.grape.model.key.ShardKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -36,7 +36,10 @@ public final class ImportFiles implements AutoCloseable {
      * @param rejection the reason why it is invalid, or an empty string
      * @param shardKey its shard key, or null
      */
-    public record SampleRow(@Nullable Point point, String rejection, @Nullable ShardKey shardKey) {}
+    public record SampleRow(
+            @Nullable Point point,
+            String rejection,
+            @Nullable ShardKey shardKey) {}
 
     private ImportFiles(Inputs inputs, Path firstPath, List<Path> copies) {
         this.inputs = inputs;

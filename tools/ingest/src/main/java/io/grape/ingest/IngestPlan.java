@@ -1,9 +1,9 @@
 package io.grape.ingest;
 
-import java.util.HexFormat;
-import io.grape.model.key.ShardKey;
 import io.grape.ingest.format.Inputs;
 import io.grape.mapping.Ids;
+import io.grape.model.key.ShardKey;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -23,14 +23,14 @@ record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) {
      */
     String fingerprint(int collectionId) {
         // Unused options that were added after 0.2.0 are left out, so that its imports can still be resumed.
-String options = inputs.options().toString().replaceAll(", shardKey(Column)?=null", "");
-ShardKey key = inputs.options().shardKey();
-if (key != null) {
-// The text form abbreviates a long key.
-options += HexFormat.of().formatHex(key.toBytes());
-}
-return Ids.hash(inputs.identity() + "\n" + options + "\n" + new TreeMap<>(firstIds) + "\n"
-                        + maxBatchPoints + "\n" + collectionId)
+        String options = inputs.options().toString().replaceAll(", shardKey(Column)?=null", "");
+        ShardKey key = inputs.options().shardKey();
+        if (key != null) {
+            // The text form abbreviates a long key.
+            options += HexFormat.of().formatHex(key.toBytes());
+        }
+        return Ids.hash(inputs.identity() + "\n" + options + "\n" + new TreeMap<>(firstIds) + "\n" + maxBatchPoints
+                        + "\n" + collectionId)
                 .toString();
     }
 }

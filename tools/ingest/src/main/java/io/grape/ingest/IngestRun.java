@@ -1,6 +1,5 @@
 package io.grape.ingest;
 
-import io.grape.model.schema.Sharding;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
@@ -10,6 +9,7 @@ import io.grape.ingest.Import.Resume;
 import io.grape.ingest.format.Inputs;
 import io.grape.mapping.VectorField;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.platform.file.LockFile;
@@ -176,8 +176,8 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                     : client.collection(request.collection());
             inputs.vectors().forEach(field -> requireVector(field, collection));
             requireSharding(collection);
-Map<UUID, Long> firstIds = new RowNumbering(client.on(collection), inputs).firstIds(saved);
-client.on(collection).createShardKeys(inputs.emptyKeys());
+            Map<UUID, Long> firstIds = new RowNumbering(client.on(collection), inputs).firstIds(saved);
+            client.on(collection).createShardKeys(inputs.emptyKeys());
             if (!firstIds.isEmpty()) {
                 progress.onNote("Rows are numbered from " + Collections.min(firstIds.values()));
             }
@@ -199,15 +199,17 @@ client.on(collection).createShardKeys(inputs.emptyKeys());
     }
 
     private void requireSharding(CollectionInfo collection) {
-boolean needsKeys = collection.schema().sharding() == Sharding.BY_KEY;
-if (needsKeys != request.inputs().hasShardKeys()) {
-String problem = needsKeys ? "has custom sharding, but the rows have no shard keys; give --shard-key or --shard-key-column"
-: "is sharded by point id, but the rows have shard keys; use --create with a new collection";
-throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "collection '" + collection.name() + "' " + problem);
-}
-}
+        boolean needsKeys = collection.schema().sharding() == Sharding.BY_KEY;
+        if (needsKeys != request.inputs().hasShardKeys()) {
+            String problem = needsKeys
+                    ? "has custom sharding, but the rows have no shard keys; give --shard-key or --shard-key-column"
+                    : "is sharded by point id, but the rows have shard keys; use --create with a new collection";
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "collection '" + collection.name() + "' " + problem);
+        }
+    }
 
-private void requireVector(VectorField field, CollectionInfo collection) {
+    private void requireVector(VectorField field, CollectionInfo collection) {
         VectorColumn column = collection.schema().findColumn(field.name());
         boolean isSparse = field.kind() == VectorField.Kind.SPARSE;
         if (column == null || isSparse != (column.spec().kind() == VectorSpec.Kind.SPARSE)) {

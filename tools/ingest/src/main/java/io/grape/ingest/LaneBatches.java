@@ -1,24 +1,24 @@
 package io.grape.ingest;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Objects;
-import io.grape.model.key.ShardKey;
-import io.grape.model.key.StoredIds;
-import io.grape.model.Point;
-import io.grape.model.PointId;
 import io.grape.client.SequencedWrites;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.MessageLimits;
 import io.grape.ingest.format.InputRow;
+import io.grape.model.Point;
+import io.grape.model.PointId;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.update.Update;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -61,10 +61,12 @@ final class LaneBatches {
 
     /** Returns the lane of a point. */
     int laneOf(InputRow row) {
-ShardKey key = row.shardKey();
-if (key == null) { return lanes.laneOf(collection.id(), row.idHigh(), row.idLow()); }
-PointId keyRecord = new StoredIds(key).keyRecord();
-return lanes.laneOf(collection.id(), keyRecord.high(), keyRecord.low());
+        ShardKey key = row.shardKey();
+        if (key == null) {
+            return lanes.laneOf(collection.id(), row.idHigh(), row.idLow());
+        }
+        PointId keyRecord = new StoredIds(key).keyRecord();
+        return lanes.laneOf(collection.id(), keyRecord.high(), keyRecord.low());
     }
 
     /** Returns whether a row can be sent in a {@link PointBatch}, which the server applies fastest. */
@@ -74,11 +76,12 @@ return lanes.laneOf(collection.id(), keyRecord.high(), keyRecord.low());
 
     /** Returns the bytes that a valid row adds to a write. */
     long encodedLength(InputRow row) {
-ShardKey key = row.shardKey();
-if (key != null) {
-// At worst, every row of a write has another key.
-return UpdateBatches.maxSize(Update.KeyChange.CREATE_IF_ABSENT.shardKey(key)) + UpdateBatches.maxSize(Update.upsert(row.point()).shardKey(key));
-}
+        ShardKey key = row.shardKey();
+        if (key != null) {
+            // At worst, every row of a write has another key.
+            return UpdateBatches.maxSize(Update.KeyChange.CREATE_IF_ABSENT.shardKey(key))
+                    + UpdateBatches.maxSize(Update.upsert(row.point()).shardKey(key));
+        }
         byte[] payload = row.payload();
         return isPlain(row)
                 ? PointBatch.encodedLength(1, dimension, payload == null ? 0 : payload.length)
@@ -132,13 +135,14 @@ return UpdateBatches.maxSize(Update.KeyChange.CREATE_IF_ABSENT.shardKey(key)) + 
     CompletableFuture<WriteResult> send(int lane, SequencedWrites writes, long sequence) {
         List<InputRow> points = pending.get(lane);
         if (plan.inputs().hasShardKeys()) {
-Map<ShardKey, List<Point>> byKey = new LinkedHashMap<>();
-for (InputRow row : points) {
-byKey.computeIfAbsent(Objects.requireNonNull(row.shardKey()), _ -> new ArrayList<>()).add(row.point());
-}
-return writes.upsertAsync(collection, byKey, sequence);
-}
-if (!points.stream().allMatch(this::isPlain)) {
+            Map<ShardKey, List<Point>> byKey = new LinkedHashMap<>();
+            for (InputRow row : points) {
+                byKey.computeIfAbsent(Objects.requireNonNull(row.shardKey()), _ -> new ArrayList<>())
+                        .add(row.point());
+            }
+            return writes.upsertAsync(collection, byKey, sequence);
+        }
+        if (!points.stream().allMatch(this::isPlain)) {
             return writes.upsertAsync(
                     collection, points.stream().map(InputRow::point).toList(), sequence);
         }

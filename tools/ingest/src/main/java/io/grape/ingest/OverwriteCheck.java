@@ -1,6 +1,5 @@
 package io.grape.ingest;
 
-import java.util.Objects;
 import io.grape.client.CollectionClient;
 import io.grape.ingest.format.InputRow;
 import io.grape.ingest.format.RowSource;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,18 +57,25 @@ final class OverwriteCheck {
     }
 
     /** Like {@link #firstConflict}, for rows that have shard keys and are all numbered upwards from {@code firstId}. */
-@Nullable InputRow firstConflictUnderKeys(RowSource rows, long firstId) throws IOException {
-InputRow row = new InputRow();
-for (Hit stored : collection.scrollAll(vectorsFrom(PointId.of(firstId)))) {
-while (!row.hasId() || !row.isValid() || row.id().compareTo(stored.id()) < 0) {
-if (!rows.next(row)) { return null; }
-}
-if (row.id().equals(stored.id()) && Objects.equals(row.shardKey(), stored.shardKey()) && !matches(row.point(), stored)) { return row; }
-}
-return null;
-}
+    @Nullable
+    InputRow firstConflictUnderKeys(RowSource rows, long firstId) throws IOException {
+        InputRow row = new InputRow();
+        for (Hit stored : collection.scrollAll(vectorsFrom(PointId.of(firstId)))) {
+            while (!row.hasId() || !row.isValid() || row.id().compareTo(stored.id()) < 0) {
+                if (!rows.next(row)) {
+                    return null;
+                }
+            }
+            if (row.id().equals(stored.id())
+                    && Objects.equals(row.shardKey(), stored.shardKey())
+                    && !matches(row.point(), stored)) {
+                return row;
+            }
+        }
+        return null;
+    }
 
-private @Nullable Hit find(PointId id) {
+    private @Nullable Hit find(PointId id) {
         if (id.compareTo(pageStart) < 0 || (pageEnd != null && id.compareTo(pageEnd) >= 0)) {
             var next = collection.scroll(vectorsFrom(id));
             page.clear();
@@ -79,9 +86,15 @@ private @Nullable Hit find(PointId id) {
         return page.get(id);
     }
 
-    private static ScrollRequest vectorsFrom(PointId id) { return ScrollRequest.all() .offset(id) .limit(PAGE_POINTS) .withPayload(PayloadSelector.NONE) .withVectors(VectorSelector.ALL); }
+    private static ScrollRequest vectorsFrom(PointId id) {
+        return ScrollRequest.all()
+                .offset(id)
+                .limit(PAGE_POINTS)
+                .withPayload(PayloadSelector.NONE)
+                .withVectors(VectorSelector.ALL);
+    }
 
-private boolean matches(Point row, Hit stored) {
+    private boolean matches(Point row, Hit stored) {
         return row.vectors().entrySet().stream().allMatch(entry -> {
             VectorSpec spec = schema.column(entry.getKey()).spec();
             Vector other = stored.vectors().get(entry.getKey());
@@ -97,8 +110,10 @@ private boolean matches(Point row, Hit stored) {
     }
 
     private static boolean matches(float[] row, float[] stored, VectorSpec spec) {
-        if (row.length != stored.length) { return false; }
-if (spec.datatype() == Datatype.UINT8) {
+        if (row.length != stored.length) {
+            return false;
+        }
+        if (spec.datatype() == Datatype.UINT8) {
             return IntStream.range(0, row.length).allMatch(i -> Math.clamp((long) row[i], 0, 255) == stored[i]);
         }
         double length = length(stored);

@@ -1,6 +1,5 @@
 package io.grape.ingest;
 
-import io.grape.model.key.ShardKey;
 import io.grape.client.CollectionClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -8,6 +7,7 @@ import io.grape.ingest.format.InputRow;
 import io.grape.ingest.format.Inputs;
 import io.grape.ingest.format.RowSource;
 import io.grape.model.PointId;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
 import io.grape.model.query.ScrollRequest;
 import java.io.IOException;
@@ -49,7 +49,9 @@ final class RowNumbering {
      */
     Map<UUID, Long> firstIds(@Nullable IngestCheckpoint saved) throws IOException {
         boolean isResuming = saved != null;
-if (inputs.hasShardKeys()) { return firstIdsUnderKeys(isResuming); }
+        if (inputs.hasShardKeys()) {
+            return firstIdsUnderKeys(isResuming);
+        }
         Map<UUID, Long> recorded = new HashMap<>();
         List<JsonNode> imports = imports();
         for (UUID file : inputs.fileIdentities()) {
@@ -79,20 +81,27 @@ if (inputs.hasShardKeys()) { return firstIdsUnderKeys(isResuming); }
     }
 
     /** A record per shard key would not fit the metadata, so these rows are numbered only on request. */
-private Map<UUID, Long> firstIdsUnderKeys(boolean isResuming) throws IOException {
-Long requested = inputs.options().firstId();
-if (requested == null) { return Map.of(); }
-Map<UUID, Long> firstIds = inputs.numberFrom(requested);
-ShardKey key = inputs.options().shardKey();
-if (isResuming || (key != null && !collection.hasShardKey(key))) { return firstIds; }
-try (RowSource rows = inputs.open(firstIds)) {
-InputRow row = new OverwriteCheck(key == null ? collection : collection.withShardKey(key)).firstConflictUnderKeys(rows, requested);
-if (row != null) { throw wouldReplace(row.id() + " of shard key " + row.shardKey()); }
-}
-return firstIds;
-}
+    private Map<UUID, Long> firstIdsUnderKeys(boolean isResuming) throws IOException {
+        Long requested = inputs.options().firstId();
+        if (requested == null) {
+            return Map.of();
+        }
+        Map<UUID, Long> firstIds = inputs.numberFrom(requested);
+        ShardKey key = inputs.options().shardKey();
+        if (isResuming || (key != null && !collection.hasShardKey(key))) {
+            return firstIds;
+        }
+        try (RowSource rows = inputs.open(firstIds)) {
+            InputRow row = new OverwriteCheck(key == null ? collection : collection.withShardKey(key))
+                    .firstConflictUnderKeys(rows, requested);
+            if (row != null) {
+                throw wouldReplace(row.id() + " of shard key " + row.shardKey());
+            }
+        }
+        return firstIds;
+    }
 
-private void requireNotOverwritten(Map<UUID, Long> firstIds, long importedRows) throws IOException {
+    private void requireNotOverwritten(Map<UUID, Long> firstIds, long importedRows) throws IOException {
         try (RowSource rows = inputs.open(firstIds)) {
             rows.skip(importedRows);
             InputRow row = new OverwriteCheck(collection).firstConflict(rows);
@@ -156,5 +165,10 @@ private void requireNotOverwritten(Map<UUID, Long> firstIds, long importedRows) 
         }
     }
 
-private GrapeException wouldReplace(String point) { return new GrapeException( ErrorCode.INVALID_CONFIGURATION, "--first-id " + inputs.options().firstId() + " would replace the existing point " + point + "; choose unused ids, delete the points first, or remove the option to generate UUIDs"); }
+    private GrapeException wouldReplace(String point) {
+        return new GrapeException(
+                ErrorCode.INVALID_CONFIGURATION,
+                "--first-id " + inputs.options().firstId() + " would replace the existing point " + point
+                        + "; choose unused ids, delete the points first, or remove the option to generate UUIDs");
+    }
 }

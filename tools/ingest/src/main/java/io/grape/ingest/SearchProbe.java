@@ -1,19 +1,19 @@
 package io.grape.ingest;
 
-import java.util.concurrent.CompletableFuture;
-import io.grape.model.schema.Sharding;
-import io.grape.client.CollectionClient;
-import io.grape.model.query.QueryRequest;
-import io.grape.model.query.PayloadSelector;
 import io.grape.client.CallbackClient;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.SearchCallback;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.Sharding;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -34,7 +34,7 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     private static final int NEIGHBOURS = 10;
 
     private final CallbackClient client;
-private final CollectionClient queries;
+    private final CollectionClient queries;
     private final CollectionInfo collection;
     private final LatencyBudget budget;
     private final RateLimiter rateLimiter;
@@ -55,7 +55,7 @@ private final CollectionClient queries;
             LongSupplier committedPoints) {
         this.client = client.callbacks(TIMEOUT);
         this.queries = client.on(collection).withConsistency(Consistency.LOCAL).withTimeout(TIMEOUT);
-this.collection = collection;
+        this.collection = collection;
         this.budget = budget;
         this.rateLimiter = rateLimiter;
         this.committedPoints = committedPoints;
@@ -84,7 +84,9 @@ this.collection = collection;
             float[] vector = query;
             if (vector != null && isInFlight.compareAndSet(false, true)) {
                 sentNs = System.nanoTime();
-                if (collection.schema().sharding() == Sharding.BY_KEY) { searchAllKeys(vector); } else if (!client.search(collection, vector, NEIGHBOURS, Consistency.LOCAL, this)) {
+                if (collection.schema().sharding() == Sharding.BY_KEY) {
+                    searchAllKeys(vector);
+                } else if (!client.search(collection, vector, NEIGHBOURS, Consistency.LOCAL, this)) {
                     isInFlight.set(false);
                 }
             }
@@ -102,15 +104,15 @@ this.collection = collection;
     }
 
     /** The callback API cannot search a collection with shard keys. */
-private void searchAllKeys(float[] vector) {
-QueryRequest request = QueryRequest.nearest(vector).limit(NEIGHBOURS).withPayload(PayloadSelector.NONE);
-CompletableFuture<?> _ = queries.queryAsync(request).whenComplete((_, failure) -> {
-window.record(failure == null ? System.nanoTime() - sentNs : TIMEOUT.toNanos());
-isInFlight.set(false);
-});
-}
+    private void searchAllKeys(float[] vector) {
+        QueryRequest request = QueryRequest.nearest(vector).limit(NEIGHBOURS).withPayload(PayloadSelector.NONE);
+        CompletableFuture<?> _ = queries.queryAsync(request).whenComplete((_, failure) -> {
+            window.record(failure == null ? System.nanoTime() - sentNs : TIMEOUT.toNanos());
+            isInFlight.set(false);
+        });
+    }
 
-@Override
+    @Override
     public void onHits(HitCursor hits) {
         window.record(System.nanoTime() - sentNs);
         isInFlight.set(false);

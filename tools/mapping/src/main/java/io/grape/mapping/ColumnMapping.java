@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class ColumnMapping {
     private final List<String> columns;
     private final @Nullable String idColumn;
-private final @Nullable String shardKeyColumn;
+    private final @Nullable String shardKeyColumn;
     private final List<VectorField> vectors;
     private final String payloadColumn;
     private final List<String> dropped;
@@ -24,20 +24,23 @@ private final @Nullable String shardKeyColumn;
 
     ColumnMapping(
             List<String> columns,
-            @Nullable String idColumn, @Nullable String shardKeyColumn,
+            @Nullable String idColumn,
+            @Nullable String shardKeyColumn,
             List<VectorField> vectors,
             String payloadColumn,
             List<String> dropped,
             boolean allowsNoVector) {
         this.columns = columns;
         this.idColumn = idColumn;
-this.shardKeyColumn = shardKeyColumn;
+        this.shardKeyColumn = shardKeyColumn;
         this.vectors = vectors;
         this.payloadColumn = payloadColumn;
         this.dropped = dropped;
         this.allowsNoVector = allowsNoVector;
         consumed.addAll(dropped);
-if (shardKeyColumn != null) { consumed.add(shardKeyColumn); }
+        if (shardKeyColumn != null) {
+            consumed.add(shardKeyColumn);
+        }
         for (VectorField vector : vectors) {
             consumed.addAll(vector.components());
             if (vector.path().size() > 1) {
@@ -54,21 +57,27 @@ if (shardKeyColumn != null) { consumed.add(shardKeyColumn); }
     }
 
     /** Returns the shard key column, or null. */
-public @Nullable String shardKeyColumn() { return shardKeyColumn; }
+    public @Nullable String shardKeyColumn() {
+        return shardKeyColumn;
+    }
 
-/**
- * Returns a row's shard key as {@link KeyValues#of} does, or null if there is no such column.
- *
- * @throws MappingException if the key is missing or invalid
- */
-public @Nullable Object shardKey(Map<String, @Nullable Object> row) {
-if (shardKeyColumn == null) { return null; }
-Object value = row.get(shardKeyColumn);
-if (value == null) { throw new MappingException("shard key column '" + shardKeyColumn + "' is null or missing"); }
-return KeyValues.of(value);
-}
+    /**
+     * Returns a row's shard key as {@link KeyValues#of} does, or null if there is no such column.
+     *
+     * @throws MappingException if the key is missing or invalid
+     */
+    public @Nullable Object shardKey(Map<String, @Nullable Object> row) {
+        if (shardKeyColumn == null) {
+            return null;
+        }
+        Object value = row.get(shardKeyColumn);
+        if (value == null) {
+            throw new MappingException("shard key column '" + shardKeyColumn + "' is null or missing");
+        }
+        return KeyValues.of(value);
+    }
 
-/** Returns the column whose members become top-level payload fields. It need not exist. */
+    /** Returns the column whose members become top-level payload fields. It need not exist. */
     public String payloadColumn() {
         return payloadColumn;
     }
@@ -155,8 +164,10 @@ return KeyValues.of(value);
     public List<String> describe() {
         List<String> lines = new ArrayList<>();
         lines.add("id       " + (idColumn == null ? "generated" : label(idColumn)));
-        if (shardKeyColumn != null) { lines.add("key      " + label(shardKeyColumn)); }
-vectors.forEach(vector -> lines.add("vector   " + vector.source() + " -> " + vector.describe()));
+        if (shardKeyColumn != null) {
+            lines.add("key      " + label(shardKeyColumn));
+        }
+        vectors.forEach(vector -> lines.add("vector   " + vector.source() + " -> " + vector.describe()));
         List<String> rest = columns.stream()
                 .filter(column -> !column.equals(idColumn) && !consumed.contains(column))
                 .map(this::label)

@@ -42,9 +42,11 @@ public final class Ids {
         return new UUID(HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
     }
 
-    static boolean isNumber(String text) { return NUMBER.matcher(text).matches() && new BigInteger(text).bitLength() <= Long.SIZE; }
+    static boolean isNumber(String text) {
+        return NUMBER.matcher(text).matches() && new BigInteger(text).bitLength() <= Long.SIZE;
+    }
 
-private static String text(Object value) {
+    private static String text(Object value) {
         if (value instanceof Double || value instanceof Float) {
             // pandas stores an integer column that has missing values as floats.
             double number = ((Number) value).doubleValue();

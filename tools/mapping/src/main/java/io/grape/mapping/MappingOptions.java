@@ -18,17 +18,23 @@ public record MappingOptions(
         boolean generateIds,
         List<String> vectorColumns,
         @Nullable String payloadColumn,
-        List<String> droppedColumns, @Nullable String shardKeyColumn) {
+        List<String> droppedColumns,
+        @Nullable String shardKeyColumn) {
     /** Infers everything. */
     public static final MappingOptions DEFAULTS = new MappingOptions(null, false, List.of(), null, List.of());
 
-/** Creates options without a shard key column. */
-public MappingOptions(@Nullable String idColumn, boolean generateIds, List<String> vectorColumns, @Nullable String payloadColumn, List<String> droppedColumns) {
-this(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, null);
-}
+    /** Creates options without a shard key column. */
+    public MappingOptions(
+            @Nullable String idColumn,
+            boolean generateIds,
+            List<String> vectorColumns,
+            @Nullable String payloadColumn,
+            List<String> droppedColumns) {
+        this(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, null);
+    }
 
-/** Returns a copy with the given shard key column. */
-public MappingOptions shardKeyColumn(@Nullable String column) {
-return new MappingOptions(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, column);
-}
+    /** Returns a copy with the given shard key column. */
+    public MappingOptions shardKeyColumn(@Nullable String column) {
+        return new MappingOptions(idColumn, generateIds, vectorColumns, payloadColumn, droppedColumns, column);
+    }
 }

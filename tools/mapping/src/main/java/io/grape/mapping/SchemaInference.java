@@ -1,7 +1,7 @@
 package io.grape.mapping;
 
-import java.util.Arrays;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -22,13 +22,13 @@ public final class SchemaInference {
 
     private final List<Map<String, @Nullable Object>> sample;
     private final List<String> columns;
-private final @Nullable String keyColumn;
+    private final @Nullable String keyColumn;
 
     private SchemaInference(List<Map<String, @Nullable Object>> sample, @Nullable String keyOption) {
         this.sample = sample;
         this.columns =
                 sample.stream().flatMap(row -> row.keySet().stream()).distinct().toList();
-this.keyColumn = keyOption == null || sample.isEmpty() ? keyOption : resolve("--shard-key-column", keyOption);
+        this.keyColumn = keyOption == null || sample.isEmpty() ? keyOption : resolve("--shard-key-column", keyOption);
     }
 
     /**
@@ -62,7 +62,7 @@ this.keyColumn = keyOption == null || sample.isEmpty() ? keyOption : resolve("--
         List<String> free = new ArrayList<>(columns);
         free.removeAll(dropped);
         free.remove(payload);
-free.remove(keyColumn);
+        free.remove(keyColumn);
         String id = options.idColumn() != null
                 ? resolve("--id-column", options.idColumn())
                 : options.generateIds() ? null : findId(free);
@@ -119,12 +119,18 @@ free.remove(keyColumn);
     }
 
     /** An id need only be unique within its shard key. */
-private long distinctIds(String column) {
-if (keyColumn == null) { return new HashSet<>(values(column)).size(); }
-return sample.stream().filter(row -> row.get(column) != null).map(row -> Arrays.asList(row.get(keyColumn), row.get(column))).distinct().count();
-}
+    private long distinctIds(String column) {
+        if (keyColumn == null) {
+            return new HashSet<>(values(column)).size();
+        }
+        return sample.stream()
+                .filter(row -> row.get(column) != null)
+                .map(row -> Arrays.asList(row.get(keyColumn), row.get(column)))
+                .distinct()
+                .count();
+    }
 
-private List<Object> values(String column) {
+    private List<Object> values(String column) {
         return new VectorFinder(sample).values(List.of(column));
     }
 

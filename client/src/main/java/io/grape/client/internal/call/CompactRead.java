@@ -60,7 +60,9 @@ record CompactRead(ClientRequest request, FutureReply.Decoder<Map<Position, List
     /** Encodes a stage, or returns null if only a {@code Query} can express it. */
     static @Nullable CompactRead of(
             Stage.Points stage, CollectionInfo collection, RequestRouter router, ReadOptions options) {
-        if (collection.schema().sharding() == Sharding.BY_KEY || stage.shardKey() != null || options.shardKeys() != null) {
+        if (collection.schema().sharding() == Sharding.BY_KEY
+                || stage.shardKey() != null
+                || options.shardKeys() != null) {
             return null;
         }
         QueryRequest query = stage.request();

@@ -36,7 +36,8 @@ public final class KeyedWrites {
                     repeatedBytes += (listed.keys().size() - 1L) * UpdateBatches.maxSize(Updates.unkeyed(operation));
                     checkRepeated(repeatedBytes);
                 }
-                listed.keys().forEach(key -> result.add(Updates.unkeyed(operation).shardKey(key)));
+                listed.keys()
+                        .forEach(key -> result.add(Updates.unkeyed(operation).shardKey(key)));
             } else {
                 result.add(operation);
             }
@@ -49,7 +50,8 @@ public final class KeyedWrites {
             throw new GrapeException(
                     ErrorCode.WRITE_TOO_EXPENSIVE,
                     "repeating the operations under their shard keys adds at least " + bytes
-                            + " bytes, but the maximum is " + MAX_REPEATED_BYTES + "; list fewer keys or points at once");
+                            + " bytes, but the maximum is " + MAX_REPEATED_BYTES
+                            + "; list fewer keys or points at once");
         }
     }
 

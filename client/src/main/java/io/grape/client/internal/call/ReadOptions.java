@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param shardKeys the keys of the reads and writes that name none themselves, or null
  */
 public record ReadOptions(
-        Consistency consistency, int node, @Nullable LongConsumer heapListener, @Nullable ShardKeySelector shardKeys) {
-    public static final ReadOptions DEFAULT = new ReadOptions(Consistency.LINEARIZABLE, RequestSlot.ANY_NODE, null, null);
+        Consistency consistency,
+        int node,
+        @Nullable LongConsumer heapListener,
+        @Nullable ShardKeySelector shardKeys) {
+    public static final ReadOptions DEFAULT =
+            new ReadOptions(Consistency.LINEARIZABLE, RequestSlot.ANY_NODE, null, null);
 }

@@ -116,8 +116,7 @@ public final class Coordinator {
 
     /** Returns the hits per key, ordered by each key's best hit. */
     public List<HitGroup> groups(GroupsRequest request) {
-        QueryRequest query =
-                resolve(List.of(request.query())).getFirst();
+        QueryRequest query = resolve(List.of(request.query())).getFirst();
         Map<Object, Map<PointId, StageHit>> hitsByKey = new HitGrouper(evaluator, request, query).group();
         // A point with several keys was read once, but is returned once per key.
         Set<PointId> seen = new HashSet<>();
@@ -134,7 +133,11 @@ public final class Coordinator {
                     .flatMap(key -> idOf(key).stream())
                     .toList();
             points.putAll(new StageRunner(transport.to(lookup.collection()))
-                    .retrieve(new RetrieveRequest(ids, lookup.withPayload(), lookup.withVectors(), orDefault(request.query().shardKey()))));
+                    .retrieve(new RetrieveRequest(
+                            ids,
+                            lookup.withPayload(),
+                            lookup.withVectors(),
+                            orDefault(request.query().shardKey()))));
         }
         List<HitGroup> groups = new ArrayList<>();
         hitsByKey.forEach((key, hits) -> groups.add(new HitGroup(
@@ -174,7 +177,8 @@ public final class Coordinator {
      */
     public List<StageHit> scrollEveryPoint(ScrollRequest request, @Nullable IdPosition from) {
         Stage.Points stage = scrollStage(request);
-        return runner.run(from == null ? stage : stage.page(from, stage.request().limit()));
+        return runner.run(
+                from == null ? stage : stage.page(from, stage.request().limit()));
     }
 
     private Stage.Points scrollStage(ScrollRequest request) {

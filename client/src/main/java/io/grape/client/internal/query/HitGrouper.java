@@ -238,7 +238,8 @@ final class HitGrouper {
     }
 
     private List<StageHit> run(QueryRequest request, @Nullable IdRestriction restriction) {
-        RankedHits result = evaluator.evaluate(List.of(request), path, restriction).getFirst();
+        RankedHits result =
+                evaluator.evaluate(List.of(request), path, restriction).getFirst();
         hasShardKeys |= result.hits().stream().anyMatch(hit -> hit.keyedId() != null);
         metric = result.metric();
         return result.hits();

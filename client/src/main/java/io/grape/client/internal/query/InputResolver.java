@@ -37,7 +37,10 @@ final class InputResolver {
     private final Map<Source, List<PointId>> wanted = new LinkedHashMap<>();
     private final Map<Source, Map<PointId, Hit>> found = new HashMap<>();
 
-    private record Source(StageTransport collection, String vector, @Nullable ShardKeySelector keys) {}
+    private record Source(
+            StageTransport collection,
+            String vector,
+            @Nullable ShardKeySelector keys) {}
 
     private InputResolver(StageTransport transport) {
         this.transport = transport;
@@ -53,7 +56,8 @@ final class InputResolver {
         resolver.wanted.forEach((source, ids) -> resolver.found.put(
                 source,
                 new StageRunner(source.collection())
-                        .retrieve(new RetrieveRequest(ids, PayloadSelector.NONE, VectorSelector.of(source.vector()), source.keys()))));
+                        .retrieve(new RetrieveRequest(
+                                ids, PayloadSelector.NONE, VectorSelector.of(source.vector()), source.keys()))));
         List<QueryRequest> resolved = new ArrayList<>();
         for (QueryRequest request : requests) {
             Set<PointId> excluded = new LinkedHashSet<>();
@@ -130,7 +134,8 @@ final class InputResolver {
             throw ModelException.badRequest("point " + id + " has no vector " + Checks.quote(source.vector())
                     + "; choose another point or vector");
         }
-        boolean isUnderOtherKey = keys instanceof ShardKeySelector.Keys named && !named.keys().contains(point.shardKey());
+        boolean isUnderOtherKey =
+                keys instanceof ShardKeySelector.Keys named && !named.keys().contains(point.shardKey());
         if (source.collection().equals(transport) && !isUnderOtherKey) {
             excluded.add(id);
         }

@@ -36,7 +36,10 @@ final class QueryEvaluator {
     private final LongSupplier seeds;
 
     private record Node(
-            String name, QueryRequest request, @Nullable PayloadPath groupBy, @Nullable IdRestriction restriction) {
+            String name,
+            QueryRequest request,
+            @Nullable PayloadPath groupBy,
+            @Nullable IdRestriction restriction) {
         boolean isFusion() {
             return request.query() instanceof Query.Rrf || request.query() instanceof Query.Dbsf;
         }
@@ -68,7 +71,8 @@ final class QueryEvaluator {
     }
 
     /** Evaluates requests whose inputs are all vectors. Hits carry their keys at {@code groupBy}, if it is given. */
-    List<RankedHits> evaluate(List<QueryRequest> requests, @Nullable PayloadPath groupBy, @Nullable IdRestriction restriction) {
+    List<RankedHits> evaluate(
+            List<QueryRequest> requests, @Nullable PayloadPath groupBy, @Nullable IdRestriction restriction) {
         return evaluateLevel(requests.stream()
                 .map(request -> new Node("query", request, groupBy, restriction))
                 .toList());

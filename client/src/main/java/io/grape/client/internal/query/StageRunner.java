@@ -173,7 +173,8 @@ final class StageRunner {
         List<StageHit> best = Ranking.best(
                 hits,
                 Ranking.of(stage, metric),
-                hit -> Arrays.asList(stage.distinctIds() ? hit.pointId() : hit.id(), isSample ? null : hit.orderValue()),
+                hit -> Arrays.asList(
+                        stage.distinctIds() ? hit.pointId() : hit.id(), isSample ? null : hit.orderValue()),
                 stage.request().limit());
         if (isSample) {
             best.replaceAll(hit -> hit.rescored(hit.score()));

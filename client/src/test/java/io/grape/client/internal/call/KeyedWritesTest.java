@@ -22,6 +22,7 @@ class KeyedWritesTest {
     }
 
     private static ShardKeySelector keys(int count) {
-        return new ShardKeySelector.Keys(LongStream.range(0, count).mapToObj(ShardKey::of).toList());
+        return new ShardKeySelector.Keys(
+                LongStream.range(0, count).mapToObj(ShardKey::of).toList());
     }
 }

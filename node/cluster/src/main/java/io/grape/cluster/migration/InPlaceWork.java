@@ -56,11 +56,16 @@ final class InPlaceWork implements AutoCloseable {
                 .sum();
         ShardViews views = destination.views();
         InPlaceProgress progress = views.destination().inPlace();
-        if (progress.receivedCost() == 0 || !indexes.shouldWait(backlogRows, group.data().shards().firstRoundBytes(), nowNs)) {
+        if (progress.receivedCost() == 0
+                || !indexes.shouldWait(backlogRows, group.data().shards().firstRoundBytes(), nowNs)) {
             return destination;
         }
         return new ShardObservation(
-                group, destination.leaderNodeId(), destination.appliedIndex(), destination.catalogRevision(), views.with(progress.indexing()));
+                group,
+                destination.leaderNodeId(),
+                destination.appliedIndex(),
+                destination.catalogRevision(),
+                views.with(progress.indexing()));
     }
 
     private boolean isImporting(ShardObservation destination) {
@@ -70,7 +75,8 @@ final class InPlaceWork implements AutoCloseable {
 
     /** Starts, advances or ends the {@link #export}. */
     void pollExport(@Nullable ShardObservation source, @Nullable ShardObservation destination, long nowNs) {
-        boolean isExporting = source != null && source.views().source().ownership().exporting() == migrationId;
+        boolean isExporting =
+                source != null && source.views().source().ownership().exporting() == migrationId;
         HostedGroup group = source == null ? null : source.localGroup();
         if (!isExporting || group == null || destination == null || !isImporting(destination)) {
             stopExport();
@@ -113,7 +119,8 @@ final class InPlaceWork implements AutoCloseable {
             }
             return state == PurgeScan.State.FINISHED;
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !group.state().quarantine().enterIfCorrupt(ex)) {
+            if (ex.reason() != Reason.STORE_CLOSED
+                    && !group.state().quarantine().enterIfCorrupt(ex)) {
                 throw ex;
             }
             stopPurge();
@@ -126,7 +133,8 @@ final class InPlaceWork implements AutoCloseable {
         OwnedShards shards = group.data().shards();
         if (!OwnedShards.isChanging(shards.ownershipVersion())) {
             int batchRows = Math.ceilDiv(limits.chunkBytes(), CHUNK_BYTES_PER_PURGED_ROW);
-            purge = new PurgeScan(new ShardScope(shard, shards.shardCount()), group.data().catalog(), batchRows);
+            purge = new PurgeScan(
+                    new ShardScope(shard, shards.shardCount()), group.data().catalog(), batchRows);
             nextPurgeNs = nowNs;
         }
         return purge;

@@ -253,7 +253,8 @@ public final class MigrationDriver implements PeriodicTask {
     private int advance(MigrationTable.Entry entry, long nowNs) {
         InPlaceWork work = workOf(entry);
         ShardObservation source = peers.observe(entry, entry.migration().source());
-        ShardObservation destination = work.withIndexing(peers.observe(entry, entry.migration().destination()), nowNs);
+        ShardObservation destination =
+                work.withIndexing(peers.observe(entry, entry.migration().destination()), nowNs);
         work.pollExport(source, destination, nowNs);
         if (source != null) {
             peers.sendReport(entry, entry.migration().source(), source, nowNs);
@@ -287,7 +288,8 @@ public final class MigrationDriver implements PeriodicTask {
         if (step == MigrationStep.COPY) {
             return copy(entry, source, destination, nowNs);
         }
-        if (step == MigrationStep.SEAL && destinationViews.destination().inPlace().isImporting()) {
+        if (step == MigrationStep.SEAL
+                && destinationViews.destination().inPlace().isImporting()) {
             return sealInPlace(entry, source, destination, nowNs);
         }
         copies.stop(entry.shard());
@@ -300,13 +302,15 @@ public final class MigrationDriver implements PeriodicTask {
     }
 
     /** Proposes the seal once the cutover would be short, and keeps copying until it has been applied. */
-    private int sealInPlace(MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, long nowNs) {
+    private int sealInPlace(
+            MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, long nowNs) {
         ShardExport export = workOf(entry).export();
         if (export == null) {
             // This node sends nothing, but may have to reject the copy for lack of capacity.
             return copy(entry, source, destination, nowNs);
         }
-        boolean isReady = export.isReadyToSeal() && !destination.views().destination().inPlace().isIndexing();
+        boolean isReady = export.isReadyToSeal()
+                && !destination.views().destination().inPlace().isIndexing();
         int work = isReady ? propose(MigrationStep.SEAL, entry, source, destination, nowNs) : 0;
         if (export.needsRound(nowNs) && !isSourceUnchanged(source, destination.views())) {
             return work + copy(entry, source, destination, nowNs);
@@ -368,12 +372,15 @@ public final class MigrationDriver implements PeriodicTask {
         long epoch = groups.router().table().shardEpoch(entry.shard());
         boolean offered = switch (step) {
             case IMPORT_BEGIN ->
-                isLeaderOf(to) && hasCurrentFeatures(to) && proposer.proposeToGroup(to, GroupMigrationAction.IMPORT_BEGIN, entry, epoch);
+                isLeaderOf(to)
+                        && hasCurrentFeatures(to)
+                        && proposer.proposeToGroup(to, GroupMigrationAction.IMPORT_BEGIN, entry, epoch);
             case EXPORT_BEGIN -> isLeaderOf(from) && proposeExport(entry, destination, epoch);
             case SEAL ->
                 isLeaderOf(from)
                         && cutoverBatcher.tryAdd(from)
-                        && proposer.proposeSeal(entry, destination.views().cursor().stagedIndex(), limits.maxSealRows());
+                        && proposer.proposeSeal(
+                                entry, destination.views().cursor().stagedIndex(), limits.maxSealRows());
             case VERIFY ->
                 isLeaderOf(to)
                         && isCatalogUpToDate(source, destination)
@@ -409,9 +416,10 @@ public final class MigrationDriver implements PeriodicTask {
 
     /** An import in place proves that the cluster has activated feature version 3, so every replica knows the action. */
     private boolean proposeExport(MigrationTable.Entry entry, ShardObservation destination, long epoch) {
-        GroupMigrationAction action = destination.views().destination().inPlace().isImporting()
-                ? GroupMigrationAction.EXPORT_IN_PLACE
-                : GroupMigrationAction.EXPORT_BEGIN;
+        GroupMigrationAction action =
+                destination.views().destination().inPlace().isImporting()
+                        ? GroupMigrationAction.EXPORT_IN_PLACE
+                        : GroupMigrationAction.EXPORT_BEGIN;
         return proposer.proposeToGroup(entry.migration().source(), action, entry, epoch);
     }
 
@@ -448,7 +456,9 @@ public final class MigrationDriver implements PeriodicTask {
         SourceView view = source.views().source();
         HostedGroup destinationGroup = destination.localGroup();
         // In place, the chunks in flight have a reservation.
-        long unreservedRows = destination.views().destination().inPlace().isImporting() ? 0 : view.sealedDigest().rows();
+        long unreservedRows = destination.views().destination().inPlace().isImporting()
+                ? 0
+                : view.sealedDigest().rows();
         if (destinationGroup == null || hasCapacity(destinationGroup.data(), unreservedRows)) {
             return view;
         }
@@ -500,7 +510,8 @@ public final class MigrationDriver implements PeriodicTask {
     /** A new group starts at the first feature version, at which it would stage the shard. */
     private boolean hasCurrentFeatures(int groupId) {
         HostedGroup group = groups.get(groupId);
-        return group != null && group.state().featureVersion() >= groups.metadata().state().featureVersion();
+        return group != null
+                && group.state().featureVersion() >= groups.metadata().state().featureVersion();
     }
 
     private static boolean isHeld(@Nullable HostedGroup group) {

@@ -137,7 +137,9 @@ final class MigrationProposer {
     /** In place, the seal is ignored if more than {@code maxChanges} changes follow {@code copiedIndex}. */
     boolean proposeSeal(MigrationTable.Entry entry, long copiedIndex, long maxChanges) {
         int groupId = entry.migration().source();
-        encode(groupId, GroupMigrationAction.SEAL, entry).sealedIndex(copiedIndex).rows(maxChanges);
+        encode(groupId, GroupMigrationAction.SEAL, entry)
+                .sealedIndex(copiedIndex)
+                .rows(maxChanges);
         return addGroupCommand(groupId, GroupMigrationAction.SEAL);
     }
 

@@ -94,20 +94,34 @@ final class ShardCopier {
      * @param toNode the destination's leader
      * @return the amount of work done
      */
-    int send(MigrationTable.Entry entry, HostedGroup source, @Nullable ExportDigest digest, ShardObservation observed, int toNode, long nowNs) {
+    int send(
+            MigrationTable.Entry entry,
+            HostedGroup source,
+            @Nullable ExportDigest digest,
+            ShardObservation observed,
+            int toNode,
+            long nowNs) {
         ShardViews destination = observed.views();
         Round round = rounds.get(entry.shard());
-        if (round == null || round.toNode != toNode || !Objects.equals(round.digest, digest) || isObsolete(round, destination)) {
+        if (round == null
+                || round.toNode != toNode
+                || !Objects.equals(round.digest, digest)
+                || isObsolete(round, destination)) {
             round = startRound(entry, source, digest, destination, toNode, STALL_TIMEOUT_NS, nowNs);
         } else if (isStalled(round, destination, nowNs)) {
             round = startRound(
-                    entry, source, digest, destination,
+                    entry,
+                    source,
+                    digest,
+                    destination,
                     toNode,
                     Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS),
                     nowNs);
         }
-        // While a snapshot is being loaded, the rows and their digest may be older than the seal that the round ends at.
-        if (round.isBlockedByDamage || OwnedShards.isChanging(source.data().shards().ownershipVersion())) {
+        // While a snapshot is being loaded, the rows and their digest may be older than the seal that the round ends
+        // at.
+        if (round.isBlockedByDamage
+                || OwnedShards.isChanging(source.data().shards().ownershipVersion())) {
             return 0;
         }
         try {
@@ -195,7 +209,9 @@ final class ShardCopier {
 
     private Round startRound(
             MigrationTable.Entry entry,
-            HostedGroup source, @Nullable ExportDigest digest, ShardViews destination,
+            HostedGroup source,
+            @Nullable ExportDigest digest,
+            ShardViews destination,
             int toNode,
             long stallTimeoutNs,
             long nowNs) {
@@ -219,7 +235,13 @@ final class ShardCopier {
                 nextAttempt(lastAttempt, toNode == nodeId),
                 sealed);
         Round round = new Round(
-                new CopyRoundSender(new GroupSource(source, sourceShards), new ShardScope(entry.shard(), shardCount), plan, digest, chunkBytes), digest,
+                new CopyRoundSender(
+                        new GroupSource(source, sourceShards),
+                        new ShardScope(entry.shard(), shardCount),
+                        plan,
+                        digest,
+                        chunkBytes),
+                digest,
                 toNode,
                 stallTimeoutNs,
                 nowNs);

@@ -35,7 +35,8 @@ final class ShardExport implements AutoCloseable {
     ShardExport(int shard, HostedGroup source, MigrationLimits limits, long nowNs) {
         this.shard = shard;
         this.source = source;
-        this.digest = new ExportDigest(new ShardScope(shard, source.data().shards().shardCount()), source.data()::catalog);
+        this.digest =
+                new ExportDigest(new ShardScope(shard, source.data().shards().shardCount()), source.data()::catalog);
         this.pacer = new WritePacer(limits.maxSealCost());
         this.nextDigestNs = nowNs;
     }
@@ -67,7 +68,8 @@ final class ShardExport implements AutoCloseable {
             nextDigestNs = nowNs + DAMAGE_RETRY_NS;
             LOG.debug("Shard digest waits for a damaged point: shard={}", shard, damage);
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !source.state().quarantine().enterIfCorrupt(ex)) {
+            if (ex.reason() != Reason.STORE_CLOSED
+                    && !source.state().quarantine().enterIfCorrupt(ex)) {
                 throw ex;
             }
         }

@@ -124,7 +124,8 @@ final class GroupLoads {
             tracker.add(shard, LoadMetric.BYTES, newBytes);
             double rowFraction = (double) rowCount(rowCounts, shardContents, shard) / (double) totalRows;
             // A search is charged for every row, and a point read for one.
-            work.readWork = (double) newReads + (double) (newSearches + newKeyedSearches) * rowFraction * (double) totalRows;
+            work.readWork =
+                    (double) newReads + (double) (newSearches + newKeyedSearches) * rowFraction * (double) totalRows;
             work.writeWork = (double) (newBytes + newWrites);
             totalReadWork += work.readWork;
             totalWriteWork += work.writeWork;

@@ -242,7 +242,11 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     private ShardRebalancePlan plan(UnitStats shardStats) {
         ShardTable table = groups.router().table();
         return ShardRebalancePlan.of(
-                table, cluster.replicas().eligibleOwners(table), cluster.migrations(), evenUnlessKeyed(shardStats), settings.limits());
+                table,
+                cluster.replicas().eligibleOwners(table),
+                cluster.migrations(),
+                evenUnlessKeyed(shardStats),
+                settings.limits());
     }
 
     /** Shards of hashed ids only appear uneven, while measurements lag behind an import, a move or an election. */

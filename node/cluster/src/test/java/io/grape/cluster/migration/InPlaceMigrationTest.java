@@ -43,7 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Only the destination has activated feature version 3, which is what decides how a shard moves. */
 class InPlaceMigrationTest extends MigrationDriverTest {
-    private static final Set<String> ROW_METHODS = Set.of("put", "setPayload", "delete", "read", "find", "isLive", "idLow");
+    private static final Set<String> ROW_METHODS =
+            Set.of("put", "setPayload", "delete", "read", "find", "isLive", "idLow");
 
     @TempDir
     Path directory;
@@ -87,13 +88,16 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     }
 
     private void moveTo(int groupId) {
-        assertThat(driver.request(SHARD, groupId, MigrationRequester.Callback.NO_OP)).isEqualTo(ErrorCode.OK);
+        assertThat(driver.request(SHARD, groupId, MigrationRequester.Callback.NO_OP))
+                .isEqualTo(ErrorCode.OK);
         poll();
         commit();
     }
 
     private LongStream ids(int count) {
-        return LongStream.iterate(0, id -> id + 1).filter(id -> router.table().shardOf(1, 0, id) == SHARD).limit(count);
+        return LongStream.iterate(0, id -> id + 1)
+                .filter(id -> router.table().shardOf(1, 0, id) == SHARD)
+                .limit(count);
     }
 
     /** Overwrites the shard's first points as one entry would. */
@@ -118,7 +122,10 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     private static boolean isSeal(Proposal proposal) {
         var header = new MessageHeaderDecoder().wrap(proposal.command(), 0);
         return header.templateId() == GroupMigrationCommandDecoder.TEMPLATE_ID
-                && new GroupMigrationCommandDecoder().wrapAndApplyHeader(proposal.command(), 0, header).action() == GroupMigrationAction.SEAL;
+                && new GroupMigrationCommandDecoder()
+                                .wrapAndApplyHeader(proposal.command(), 0, header)
+                                .action()
+                        == GroupMigrationAction.SEAL;
     }
 
     private void assertFinishesIn(int owner, long hash) {
@@ -170,7 +177,8 @@ class InPlaceMigrationTest extends MigrationDriverTest {
             assertThat(rowAccesses).isLessThanOrEqualTo(512);
             for (int groupId : List.of(1, 2)) {
                 if (store(groupId).size() > 0) {
-                    assertThat(shards(groupId).readableShards().hidden().get(SHARD)).isNotEqualTo(shards(groupId).owns(SHARD));
+                    assertThat(shards(groupId).readableShards().hidden().get(SHARD))
+                            .isNotEqualTo(shards(groupId).owns(SHARD));
                 }
             }
         }
@@ -214,7 +222,8 @@ class InPlaceMigrationTest extends MigrationDriverTest {
             longestWait = Math.max(longestWait, wait);
             if (wait == 0) {
                 // The size of four chunks.
-                Row row = new Row().reset(0, ids.nextLong(), ++appliedIndexes[1]).putPayload(new byte[128 << 10]);
+                Row row =
+                        new Row().reset(0, ids.nextLong(), ++appliedIndexes[1]).putPayload(new byte[128 << 10]);
                 store(1).put(row);
                 store(1).publish();
                 shards(1).onPointChanged(1, 0, row.idLow(), row.version());
@@ -226,7 +235,8 @@ class InPlaceMigrationTest extends MigrationDriverTest {
 
         assertFinishesIn(2, store(1).stateHash());
         assertThat(longestWait).as("commits that a write waited for").isBetween(1, 20);
-        assertThat(shards(2).stagedBytes(SHARD) - bytesBeforeSeal).isLessThan(2 * MigrationLimits.DEFAULT.maxSealCost());
+        assertThat(shards(2).stagedBytes(SHARD) - bytesBeforeSeal)
+                .isLessThan(2 * MigrationLimits.DEFAULT.maxSealCost());
     }
 
     @Test
@@ -277,19 +287,24 @@ class InPlaceMigrationTest extends MigrationDriverTest {
         restart();
 
         assertFinishesIn(2, hash);
-        assertThat(store(2).writerView().rowCount()).as("repeated rows are stored once").isLessThan(3_200);
+        assertThat(store(2).writerView().rowCount())
+                .as("repeated rows are stored once")
+                .isLessThan(3_200);
     }
 
     private void restart() {
         driver = newDriver();
         for (int groupId : List.of(1, 2)) {
             OwnedShards shards = shards(groupId);
-            List<Object> before = List.of(shards.hash(), shards.views(SHARD), shards.readableShards(), shards.incomingBytes());
+            List<Object> before =
+                    List.of(shards.hash(), shards.views(SHARD), shards.readableShards(), shards.incomingBytes());
             byte[] saved = shards.save();
             shards.load(saved);
             shards.onLoaded();
             assertThat(shards.save()).isEqualTo(saved);
-            assertThat(before).containsExactly(shards.hash(), shards.views(SHARD), shards.readableShards(), shards.incomingBytes());
+            assertThat(before)
+                    .containsExactly(
+                            shards.hash(), shards.views(SHARD), shards.readableShards(), shards.incomingBytes());
         }
     }
 
@@ -326,7 +341,9 @@ class InPlaceMigrationTest extends MigrationDriverTest {
                 .findFirst()
                 .orElseThrow();
         CollectionStore source = groups.get(1).data().catalog().byId(id).store();
-        source.put(new Row().reset(ids.keyRecord().high(), 0, 1).putOpaque(Column.SHARD_KEY, ids.key().toBytes()));
+        source.put(new Row()
+                .reset(ids.keyRecord().high(), 0, 1)
+                .putOpaque(Column.SHARD_KEY, ids.key().toBytes()));
         for (PointId point : List.of(PointId.of(7), new PointId(7, 7))) {
             source.put(new Row()
                     .reset(ids.of(point).high(), ids.of(point).low(), 1)
@@ -345,9 +362,14 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     @Test
     void chunksWaitUntilTheDestinationKnowsTheirColumns() {
         start(100);
-        CollectionSchema schema = machines.get(1).catalog().byId(1).schema()
+        CollectionSchema schema = machines.get(1)
+                .catalog()
+                .byId(1)
+                .schema()
                 .withVector("added", VectorSpec.multi(2, io.grape.model.schema.Metric.DOT));
-        machines.get(1).setCatalog(new CatalogEntry(8, 2, List.of(new CollectionDefinition(1, "points", List.of(), schema, 8))));
+        machines.get(1)
+                .setCatalog(
+                        new CatalogEntry(8, 2, List.of(new CollectionDefinition(1, "points", List.of(), schema, 8))));
         StoreView view = store(1).writerView();
         store(1).put(view.read(0, new Row()).putMulti(view.columns().getLast(), new float[1][2]));
         store(1).publish();

@@ -86,7 +86,13 @@ abstract class MigrationDriverTest {
     private int pollsPerCommit = 1;
 
     MigrationDriver newDriver() {
-        return new MigrationDriver(groups, cluster, this::propose, MigrationLimits.DEFAULT, MigrationMeter.unlimited(), MigrationPeers.NO_PEERS);
+        return new MigrationDriver(
+                groups,
+                cluster,
+                this::propose,
+                MigrationLimits.DEFAULT,
+                MigrationMeter.unlimited(),
+                MigrationPeers.NO_PEERS);
     }
 
     void activateInPlace(int groupId) {
@@ -115,7 +121,8 @@ abstract class MigrationDriverTest {
     }
 
     private StateMachine machine(int groupId) {
-        StoreFactory factory = (id, columns) -> storeDecorator.apply(stores.apply(groupId).create(id, columns));
+        StoreFactory factory =
+                (id, columns) -> storeDecorator.apply(stores.apply(groupId).create(id, columns));
         return groupId == 0
                 ? new MetadataStateMachine(cluster, new NoOpReplies(), new StateLimits(10, 10))
                 : new DataStateMachine(

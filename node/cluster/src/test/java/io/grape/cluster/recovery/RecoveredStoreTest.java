@@ -50,9 +50,12 @@ class RecoveredStoreTest {
         Path source = directory.resolve("source");
         StoreImage image;
         try (PointStore store = PointStore.open(PointStoreConfig.of(source, COLUMNS, 8 << 20))) {
-            store.put(new Row().reset(ACME.keyRecord().high(), 0, 1).putOpaque(Column.SHARD_KEY, ACME.key().toBytes()));
+            store.put(new Row()
+                    .reset(ACME.keyRecord().high(), 0, 1)
+                    .putOpaque(Column.SHARD_KEY, ACME.key().toBytes()));
             for (PointId id : PointId.list(1, 2)) {
-                store.put(new Row().reset(ACME.of(id).high(), id.low(), 2)
+                store.put(new Row()
+                        .reset(ACME.of(id).high(), id.low(), 2)
                         .putOpaque(Column.KEYED_ID, new KeyedId(ACME.key(), id).toBytes())
                         .putPayload("{\"title\":1}".getBytes(StandardCharsets.UTF_8)));
             }
@@ -60,9 +63,15 @@ class RecoveredStoreTest {
             image = new StoreImage(source, store.captureManifest(1));
         }
         try (Stream<Path> files = Files.list(source)) {
-            Path blobs = files.filter(file -> file.getFileName().toString().startsWith("payload")).sorted().findFirst().orElseThrow();
+            Path blobs = files.filter(file -> file.getFileName().toString().startsWith("payload"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
             String bytes = Files.readString(blobs, StandardCharsets.ISO_8859_1);
-            Files.writeString(blobs, bytes.replaceFirst("acme", "acne").replaceFirst("title", "tithe"), StandardCharsets.ISO_8859_1);
+            Files.writeString(
+                    blobs,
+                    bytes.replaceFirst("acme", "acne").replaceFirst("title", "tithe"),
+                    StandardCharsets.ISO_8859_1);
         }
 
         StringWriter report = new StringWriter();
@@ -70,7 +79,8 @@ class RecoveredStoreTest {
         try (PointStore points = recovered.points()) {
             recovered.finish("c", false, new RecoveryReport(report));
             assertThat(KeyedRows.exists(points.writerView(), ACME, new Row())).isTrue();
-            assertThat(KeyedRows.find(points.writerView(), ACME, PointId.of(2), new Row())).isNotNegative();
+            assertThat(KeyedRows.find(points.writerView(), ACME, PointId.of(2), new Row()))
+                    .isNotNegative();
         }
         assertThat(report).hasToString("lost\tc\t1 of shard key \"acme\"\n");
     }

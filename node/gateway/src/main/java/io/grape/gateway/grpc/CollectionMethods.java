@@ -1,7 +1,7 @@
 package io.grape.gateway.grpc;
 
-import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.codecs.Role;
+import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.gateway.core.TuningOptions;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
@@ -25,10 +25,13 @@ final class CollectionMethods {
                         CollectionsGrpc.getListCollectionAliasesMethod(),
                         Role.READ,
                         call -> aliases(call, call.collection().describe().name())),
-                Rpc.of(CollectionsGrpc.getListShardKeysMethod(), Role.READ, call -> call.reply(ShardKeyOperations.list(call.collection()))),
-Rpc.of(CollectionsGrpc.getCreateShardKeyMethod(), Role.WRITE, CollectionMethods::createShardKey),
-Rpc.of(CollectionsGrpc.getDeleteShardKeyMethod(), Role.WRITE, CollectionMethods::deleteShardKey),
-Rpc.of(CollectionsGrpc.getCreateMethod(), Role.ADMIN, CollectionMethods::create),
+                Rpc.of(
+                        CollectionsGrpc.getListShardKeysMethod(),
+                        Role.READ,
+                        call -> call.reply(ShardKeyOperations.list(call.collection()))),
+                Rpc.of(CollectionsGrpc.getCreateShardKeyMethod(), Role.WRITE, CollectionMethods::createShardKey),
+                Rpc.of(CollectionsGrpc.getDeleteShardKeyMethod(), Role.WRITE, CollectionMethods::deleteShardKey),
+                Rpc.of(CollectionsGrpc.getCreateMethod(), Role.ADMIN, CollectionMethods::create),
                 Rpc.of(CollectionsGrpc.getUpdateMethod(), Role.ADMIN, CollectionMethods::update),
                 Rpc.of(
                         CollectionsGrpc.getDeleteMethod(),
@@ -87,13 +90,13 @@ Rpc.of(CollectionsGrpc.getCreateMethod(), Role.ADMIN, CollectionMethods::create)
         call.result(true);
     }
 
-private static void createShardKey(RpcCall call) {
-ShardKeyOperations.create(call.operations().client(), call.collection(), call.get("request"));
-call.result(true);
-}
+    private static void createShardKey(RpcCall call) {
+        ShardKeyOperations.create(call.operations().client(), call.collection(), call.get("request"));
+        call.result(true);
+    }
 
-private static void deleteShardKey(RpcCall call) {
-ShardKeyOperations.delete(call.collection(), call.get("request"));
-call.result(true);
-}
+    private static void deleteShardKey(RpcCall call) {
+        ShardKeyOperations.delete(call.collection(), call.get("request"));
+        call.result(true);
+    }
 }

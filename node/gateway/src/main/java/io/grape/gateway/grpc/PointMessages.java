@@ -1,8 +1,8 @@
 package io.grape.gateway.grpc;
 
-import io.grape.model.key.ShardKey;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.Hit;
@@ -91,8 +91,10 @@ final class PointMessages {
         if (hit.orderValue() != null) {
             point.setOrderValue(orderValue(hit.orderValue()));
         }
-        if (hit.shardKey() != null) { point.setShardKey(shardKey(hit.shardKey())); }
-return point.build();
+        if (hit.shardKey() != null) {
+            point.setShardKey(shardKey(hit.shardKey()));
+        }
+        return point.build();
     }
 
     private static Points.RetrievedPoint retrievedPoint(Hit hit) {
@@ -104,18 +106,21 @@ return point.build();
         if (hit.orderValue() != null) {
             point.setOrderValue(orderValue(hit.orderValue()));
         }
-        if (hit.shardKey() != null) { point.setShardKey(shardKey(hit.shardKey())); }
-return point.build();
+        if (hit.shardKey() != null) {
+            point.setShardKey(shardKey(hit.shardKey()));
+        }
+        return point.build();
     }
 
     private static Collections.ShardKey.Builder shardKey(ShardKey key) {
-return switch (key) {
-case ShardKey.Text(String text) -> Collections.ShardKey.newBuilder().setKeyword(text);
-case ShardKey.Numeric(long number) -> Collections.ShardKey.newBuilder().setNumber(number);
-};
-}
+        return switch (key) {
+            case ShardKey.Text(String text) -> Collections.ShardKey.newBuilder().setKeyword(text);
+            case ShardKey.Numeric(long number) ->
+                Collections.ShardKey.newBuilder().setNumber(number);
+        };
+    }
 
-private static Points.OrderValue orderValue(Number number) {
+    private static Points.OrderValue orderValue(Number number) {
         Points.OrderValue.Builder value = Points.OrderValue.newBuilder();
         return (number instanceof Long ? value.setInt(number.longValue()) : value.setFloat(number.doubleValue()))
                 .build();

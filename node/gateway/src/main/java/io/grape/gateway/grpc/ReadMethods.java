@@ -114,7 +114,8 @@ final class ReadMethods {
     private static void count(RpcCall call) {
         Filter filter = ReadCodec.decodeCount(call.body());
         ShardKeySelector keys = ReadCodec.decodeShardKey(call.body());
-        CollectionClient collection = keys == null ? call.collection() : call.collection().withShardKeys(keys);
+        CollectionClient collection =
+                keys == null ? call.collection() : call.collection().withShardKeys(keys);
         call.result(Points.CountResult.newBuilder()
                 .setCount(collection.count(filter).points())
                 .build());

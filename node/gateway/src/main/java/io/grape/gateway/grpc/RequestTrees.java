@@ -94,24 +94,27 @@ public final class RequestTrees {
                 ((ObjectNode) field(message, variant(message)))
                         .put("type", message.has(message.field("snowball")) ? "snowball" : "none");
             case "ShardKeySelector" -> shardKeySelector(object(message));
-// Protobuf cannot tell an empty placement, which is invalid, from none.
-case "CreateShardKey" -> object(message).removeIf(member -> member.isArray() && member.isEmpty());
-case "KeywordPrefixParams" -> Trees.scalar(true);
+            // Protobuf cannot tell an empty placement, which is invalid, from none.
+            case "CreateShardKey" -> object(message).removeIf(member -> member.isArray() && member.isEmpty());
+            case "KeywordPrefixParams" -> Trees.scalar(true);
             case "Disabled" -> Trees.scalar("Disabled");
             default -> unionOrObject(message);
         };
     }
 
     private static JsonNode shardKeySelector(ObjectNode selector) {
-JsonNode keys = selector.get("shard_keys");
-if (!selector.has("fallback")) { return keys; }
-if (keys.size() != 1) {
-throw ModelException.badRequest("a shard key selector with a fallback has " + keys.size() + " shard_keys; give exactly one");
-}
-return Trees.object("target", keys.get(0)).set("fallback", selector.get("fallback"));
-}
+        JsonNode keys = selector.get("shard_keys");
+        if (!selector.has("fallback")) {
+            return keys;
+        }
+        if (keys.size() != 1) {
+            throw ModelException.badRequest(
+                    "a shard key selector with a fallback has " + keys.size() + " shard_keys; give exactly one");
+        }
+        return Trees.object("target", keys.get(0)).set("fallback", selector.get("fallback"));
+    }
 
-private static JsonNode unionOrObject(RequestMessage message) {
+    private static JsonNode unionOrObject(RequestMessage message) {
         List<FieldDescriptor> fields = message.fields();
         boolean isUnion = !fields.isEmpty() && fields.getFirst().getRealContainingOneof() != null;
         if (isUnion || RestNames.isWrapper(message.type())) {

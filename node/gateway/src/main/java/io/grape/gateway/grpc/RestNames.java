@@ -69,7 +69,7 @@ final class RestNames {
             "RepeatedIntegers",
             "RepeatedStrings",
             "ShardKey",
-"SparseIndices",
+            "SparseIndices",
             "SparseVectorConfig",
             "StartFrom",
             "Struct",

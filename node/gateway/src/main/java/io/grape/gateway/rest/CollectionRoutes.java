@@ -1,16 +1,16 @@
 package io.grape.gateway.rest;
 
-import io.grape.model.json.Input;
-import io.grape.gateway.core.ShardKeyOperations;
 import static io.grape.gateway.rest.RestCall.COLLECTION;
 import static io.grape.gateway.rest.RestCall.route;
 
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.gateway.core.TuningOptions;
 import io.grape.gateway.http.Route;
 import io.grape.model.PayloadPath;
+import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.SchemaChange;
@@ -53,9 +53,9 @@ final class CollectionRoutes {
                         Role.READ,
                         call -> aliases(List.of(call.client().collection(call.name())))),
                 route("GET", COLLECTION + "/shards", Role.READ, call -> ShardKeyOperations.list(call.collection())),
-route("PUT", COLLECTION + "/shards", Role.WRITE, CollectionRoutes::createShardKey),
-route("POST", COLLECTION + "/shards/delete", Role.WRITE, CollectionRoutes::deleteShardKey),
-alter("PUT", "/index", call -> SchemaCodec.decodeCreateIndex(TuningOptions.check(call.body()))),
+                route("PUT", COLLECTION + "/shards", Role.WRITE, CollectionRoutes::createShardKey),
+                route("POST", COLLECTION + "/shards/delete", Role.WRITE, CollectionRoutes::deleteShardKey),
+                alter("PUT", "/index", call -> SchemaCodec.decodeCreateIndex(TuningOptions.check(call.body()))),
                 alter(
                         "DELETE",
                         "/index/{field}",
@@ -110,13 +110,13 @@ alter("PUT", "/index", call -> SchemaCodec.decodeCreateIndex(TuningOptions.check
         return result;
     }
 
-private static JsonNode createShardKey(RestCall call) {
-ShardKeyOperations.create(call.client(), call.collection(), Input.of(call.body()));
-return Trees.scalar(true);
-}
+    private static JsonNode createShardKey(RestCall call) {
+        ShardKeyOperations.create(call.client(), call.collection(), Input.of(call.body()));
+        return Trees.scalar(true);
+    }
 
-private static JsonNode deleteShardKey(RestCall call) {
-ShardKeyOperations.delete(call.collection(), Input.of(call.body()));
-return Trees.scalar(true);
-}
+    private static JsonNode deleteShardKey(RestCall call) {
+        ShardKeyOperations.delete(call.collection(), Input.of(call.body()));
+        return Trees.scalar(true);
+    }
 }

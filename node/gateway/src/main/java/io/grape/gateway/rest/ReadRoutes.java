@@ -1,6 +1,5 @@
 package io.grape.gateway.rest;
 
-import io.grape.model.ModelException;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.ScrollPage;
@@ -8,6 +7,7 @@ import io.grape.codecs.Role;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.http.Route;
+import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.Input;
@@ -79,10 +79,10 @@ final class ReadRoutes {
 
     private static List<JsonNode> batch(RestCall call, Function<JsonNode, QueryRequest> decoder) {
         if (call.body().hasNonNull("shard_key")) {
-// Ignoring it would return the points of other tenants.
-throw ModelException.badRequest("a batch has no shard_key of its own; put it in each search");
-}
-List<QueryRequest> requests = Input.of(call.body()).get("searches").list(in -> decoder.apply(in.node()));
+            // Ignoring it would return the points of other tenants.
+            throw ModelException.badRequest("a batch has no shard_key of its own; put it in each search");
+        }
+        List<QueryRequest> requests = Input.of(call.body()).get("searches").list(in -> decoder.apply(in.node()));
         CollectionClient collection = call.collection();
         call.reserve(requests.stream()
                 .mapToLong(request -> Operations.resultBytes(
@@ -144,7 +144,8 @@ List<QueryRequest> requests = Input.of(call.body()).get("searches").list(in -> d
     private static JsonNode count(RestCall call) {
         Filter filter = ReadCodec.decodeCount(call.body());
         ShardKeySelector keys = ReadCodec.decodeShardKey(call.body());
-        CollectionClient collection = keys == null ? call.collection() : call.collection().withShardKeys(keys);
+        CollectionClient collection =
+                keys == null ? call.collection() : call.collection().withShardKeys(keys);
         return Trees.object().put("count", collection.count(filter).points());
     }
 

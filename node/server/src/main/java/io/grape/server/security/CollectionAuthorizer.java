@@ -60,7 +60,9 @@ public final class CollectionAuthorizer {
         CollectionDescriptor collection = catalog.byId(request.collectionId());
         if (collection == null) {
             // Ids are not reused, so the handler can report a dropped one. A later id could exist by the time it runs.
-            return ShardHash.serialNumber(request.collectionId()) < catalog.nextCollectionId() ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+            return ShardHash.serialNumber(request.collectionId()) < catalog.nextCollectionId()
+                    ? ErrorCode.OK
+                    : ErrorCode.BACK_PRESSURE;
         }
         return principal.mayAccess(collection.name()) ? ErrorCode.OK : deny(principal, request);
     }

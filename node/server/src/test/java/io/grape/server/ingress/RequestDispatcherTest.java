@@ -202,7 +202,8 @@ class RequestDispatcherTest {
                 .isThrownBy(() -> new QueryWorker(
                         pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));
         assertThatNoException()
-                .isThrownBy(() -> InlineHandlers.create((_, _) -> ErrorCode.OK, (_, _) -> ErrorCode.OK, NO_ADMIN, router, replies));
+                .isThrownBy(() -> InlineHandlers.create(
+                        (_, _) -> ErrorCode.OK, (_, _) -> ErrorCode.OK, NO_ADMIN, router, replies));
     }
 
     @Test

@@ -29,7 +29,8 @@ final class Ownership {
     private static boolean isThrottled(RequestView request, OwnedShards group) {
         int count = request.pointCount();
         for (int i = 0; i < count; i++) {
-            if (group.throttled().contains(group.shardOf(request.collectionId(), request.idHigh(i), request.idLow(i)))) {
+            if (group.throttled()
+                    .contains(group.shardOf(request.collectionId(), request.idHigh(i), request.idLow(i)))) {
                 return true;
             }
         }

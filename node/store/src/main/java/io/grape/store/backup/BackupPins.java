@@ -90,7 +90,8 @@ public final class BackupPins {
     private static GrapeException full() {
         return new GrapeException(
                 ErrorCode.SESSION_LIMIT,
-                MAX_PINS + " backups are running or were killed within the last minute, which is the maximum; retry later");
+                MAX_PINS
+                        + " backups are running or were killed within the last minute, which is the maximum; retry later");
     }
 
     /**

@@ -470,7 +470,10 @@ public final class CheckpointDirectory {
             for (Path path : stores) {
                 String name = path.getFileName().toString();
                 if (!referenced.contains(name)
-                        && isObsolete(name, id -> id >= lastStagingId && ShardHash.serialNumber(id) < nextCollectionId, current.index())) {
+                        && isObsolete(
+                                name,
+                                id -> id >= lastStagingId && ShardHash.serialNumber(id) < nextCollectionId,
+                                current.index())) {
                     files.delete(path);
                 }
             }

@@ -62,7 +62,8 @@ final class FieldScan {
 
     static FieldScan open(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
         IndexedField field = view.field(path);
-        if (field == null || !selection.candidates().cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)) {
+        if (field == null
+                || !selection.candidates().cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)) {
             return new FieldScan(view, definition(view, path), selection, new RoaringBitmap());
         }
         RoaringBitmap recheck = new FieldPostings(view, field.name()).flagged(Flag.RECHECK);

@@ -82,7 +82,13 @@ public final class PayloadSearcher implements AutoCloseable {
         if (isCacheable() && owner.cache().get(cacheScope(), filter) instanceof Result cached && isReusable(cached)) {
             RoaringBitmap changed = source.view.changedSince(cached.sequence());
             RoaringBitmap kept = changed.isEmpty() ? cached.rows() : RoaringBitmap.andNot(cached.rows(), changed);
-            return new RowSelection(source.view, filter, kept, visible.retain(changed), cached.indexes(), cacheAs(filter, cached.indexes()));
+            return new RowSelection(
+                    source.view,
+                    filter,
+                    kept,
+                    visible.retain(changed),
+                    cached.indexes(),
+                    cacheAs(filter, cached.indexes()));
         }
         return read(() -> {
             FilterPlanner planner = new FilterPlanner(source.view, visible, automatic());
@@ -92,7 +98,8 @@ public final class PayloadSearcher implements AutoCloseable {
             if (undecided.isEmpty()) {
                 cacheAs(filter, indexes).accept(matches.certain());
             }
-            return new RowSelection(source.view, filter, matches.certain(), undecided, indexes, cacheAs(filter, indexes))
+            return new RowSelection(
+                            source.view, filter, matches.certain(), undecided, indexes, cacheAs(filter, indexes))
                     .countEvaluations(automatic().newScan(planner.unanswered()));
         });
     }
@@ -145,7 +152,9 @@ public final class PayloadSearcher implements AutoCloseable {
      * the points indexed so far. It is 0 if the schema has no index on the path.
      */
     public long indexedPoints(PayloadPath path) {
-        return source.view.schema().indexes().containsKey(path) ? read(() -> FieldScan.countRows(source.view, path, visible)) : 0;
+        return source.view.schema().indexes().containsKey(path)
+                ? read(() -> FieldScan.countRows(source.view, path, visible))
+                : 0;
     }
 
     /** Releases the index files. Selections remain valid until the store view ends. */
@@ -184,10 +193,12 @@ public final class PayloadSearcher implements AutoCloseable {
     }
 
     private boolean isReusable(Result cached) {
-        if (cached.sequence() > source.view.store().sequence() || !cached.definitions().equals(definitions())) {
+        if (cached.sequence() > source.view.store().sequence()
+                || !cached.definitions().equals(definitions())) {
             return false;
         }
-        long indexedSince = (source.snapshot == null ? source.view.store().sequence() : source.snapshot.sequence()) - cached.sequence();
+        long indexedSince = (source.snapshot == null ? source.view.store().sequence() : source.snapshot.sequence())
+                - cached.sequence();
         return indexedSince <= MAX_PATCHED_WRITES;
     }
 
@@ -207,11 +218,7 @@ public final class PayloadSearcher implements AutoCloseable {
         long sequence = source.view.store().sequence();
         List<Object> definitions = definitions();
         return rows -> owner.cache()
-                .put(
-                        cacheScope(),
-                        filter,
-                        new Result(sequence, definitions, rows, indexes),
-                        rows.getLongSizeInBytes());
+                .put(cacheScope(), filter, new Result(sequence, definitions, rows, indexes), rows.getLongSizeInBytes());
     }
 
     private <T> T read(Read<T> read) {

@@ -62,7 +62,9 @@ final class VisibleRowCache {
     private static Points initial(StoreView view, HiddenShards hidden, boolean hasKeys) {
         return hasKeys
                 ? new Points(hidden.shards(), new LiveRows(new RoaringBitmap(), 0, 0))
-                : new Points(new BitSet(), new LiveRows(RoaringBitmap.bitmapOfRange(0, view.rowCount()), view.rowCount(), 0));
+                : new Points(
+                        new BitSet(),
+                        new LiveRows(RoaringBitmap.bitmapOfRange(0, view.rowCount()), view.rowCount(), 0));
     }
 
     /** Reports at least the rows of the shards that are in only one of the sets. */

@@ -34,6 +34,7 @@ public final class ChunkRows {
     static final int DIGEST = 3;
     /** Size of a {@link Header}. */
     public static final int HEADER_BYTES = 12;
+
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /** Grows on demand, because most rounds after the first carry at most one row. */
@@ -46,7 +47,7 @@ public final class ChunkRows {
     /** The fields that precede the body of an entry. */
     public record Header(int length, int kind, int collectionId) {
         /** Decodes the start of a buffer. */
-    public static Header of(DirectBuffer bytes) {
+        public static Header of(DirectBuffer bytes) {
             return new Header(bytes.getInt(0, ORDER), bytes.getInt(4, ORDER), bytes.getInt(8, ORDER));
         }
     }

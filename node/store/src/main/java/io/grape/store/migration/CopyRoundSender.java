@@ -78,7 +78,8 @@ public final class CopyRoundSender implements AutoCloseable {
      * @param digest digest of the shard if the destination imports in place, or null
      * @param chunkBytes size at which a chunk is sent
      */
-    public CopyRoundSender(ShardSource source, ShardScope scope, Plan plan, @Nullable ExportDigest digest, int chunkBytes) {
+    public CopyRoundSender(
+            ShardSource source, ShardScope scope, Plan plan, @Nullable ExportDigest digest, int chunkBytes) {
         this.digest = digest;
         this.chunkBytes = chunkBytes;
         this.source = source;

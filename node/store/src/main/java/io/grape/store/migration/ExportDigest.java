@@ -61,7 +61,8 @@ public final class ExportDigest implements AutoCloseable {
         budget = STEP_COST;
         for (Collection collection : current.all()) {
             try {
-                if (!stores.computeIfAbsent(collection.id(), _ -> new StoreDigest(collection)).advance(collection.store())) {
+                if (!stores.computeIfAbsent(collection.id(), _ -> new StoreDigest(collection))
+                        .advance(collection.store())) {
                     return false;
                 }
             } catch (DamagedPointException damage) {
@@ -220,7 +221,8 @@ public final class ExportDigest implements AutoCloseable {
         private boolean tryRead(PointId id, long sequence, Row target) {
             moveTo(sequence);
             int row = view.find(id.high(), id.low());
-            budget -= MigrationLimits.cost(row == StoreView.NO_ROW ? 0 : view.read(row, target).encodedLength());
+            budget -= MigrationLimits.cost(
+                    row == StoreView.NO_ROW ? 0 : view.read(row, target).encodedLength());
             return row != StoreView.NO_ROW;
         }
 
@@ -229,7 +231,5 @@ public final class ExportDigest implements AutoCloseable {
                 throw new IllegalStateException("collection " + collectionId + " has no snapshot " + sequence);
             }
         }
-
-        
     }
 }

@@ -92,7 +92,8 @@ public final class PurgeScan implements AutoCloseable {
     private void removeDeleted() {
         try (StoreView view = remaining.element().store().newView()) {
             view.begin();
-            while (!batch.isEmpty() && view.find(batch.element().high(), batch.element().low()) == StoreView.NO_ROW) {
+            while (!batch.isEmpty()
+                    && view.find(batch.element().high(), batch.element().low()) == StoreView.NO_ROW) {
                 batch.remove();
             }
         }

@@ -76,7 +76,9 @@ public final class ShardDigest {
 
     /** Returns whether each part of this digest that is among {@code compared} is the same in another. */
     boolean isMatchedBy(ShardDigest other, Set<Long> compared) {
-        return parts.keySet().stream().filter(compared::contains).allMatch(part -> get(part).equals(other.get(part)));
+        return parts.keySet().stream()
+                .filter(compared::contains)
+                .allMatch(part -> get(part).equals(other.get(part)));
     }
 
     /** Adds the row count of each collection to {@code counts}. */

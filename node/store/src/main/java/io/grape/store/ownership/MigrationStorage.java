@@ -103,7 +103,8 @@ final class MigrationStorage implements StagingArea {
     ShardViews describe(int shard, ShardViews views) {
         InPlaceImport copy = imports.get(shard);
         boolean isPurgePending = isInPlace(shard) && views.source().isPurgePending();
-        return views.with(new InPlaceProgress(copy != null, isPurgePending, false, copy == null ? 0 : copy.receivedCost()));
+        return views.with(
+                new InPlaceProgress(copy != null, isPurgePending, false, copy == null ? 0 : copy.receivedCost()));
     }
 
     /** Returns the size of the rows that may still reach the collections without a check of their capacity. Thread-safe. */
@@ -120,7 +121,9 @@ final class MigrationStorage implements StagingArea {
 
     private void updateReservation() {
         importCount = imports.size();
-        reservedBytes = imports.values().stream().mapToLong(copy -> windowBytes + copy.incompleteEntryBytes()).sum();
+        reservedBytes = imports.values().stream()
+                .mapToLong(copy -> windowBytes + copy.incompleteEntryBytes())
+                .sum();
     }
 
     @Override

@@ -351,7 +351,9 @@ public final class OwnedShards {
     private void purgeRows(PurgeRowsDecoder command) {
         SourceView state = shards.source(command.shard());
         Collection collection = rows().catalog().byId(command.collectionId());
-        if (collection != null && state.isPurgePending() && state.ownership().closedThrough() == command.migrationId()) {
+        if (collection != null
+                && state.isPurgePending()
+                && state.ownership().closedThrough() == command.migrationId()) {
             command.rows().forEach(row -> collection.store().delete(row.idHigh(), row.idLow()));
             collection.store().publish();
         }
@@ -385,7 +387,8 @@ public final class OwnedShards {
         // In place, the digest of the rows stays empty here and travels with the final round instead.
         Map<Integer, ShardDigest> scanned = new TreeMap<>(digests);
         scanned.keySet().removeIf(storage::isInPlace);
-        return storage.stagedRows().digest(rows().catalog(), scanned)
+        return storage.stagedRows()
+                .digest(rows().catalog(), scanned)
                 .thenRun(() -> digests.forEach((shard, digest) -> {
                     long migrationId =
                             Objects.requireNonNull(commands.get(shard)).migrationId();
@@ -414,7 +417,7 @@ public final class OwnedShards {
         dropped.entrySet()
                 .removeIf(entry ->
                         !shards.mayDrop(entry.getKey(), entry.getValue().migrationId()));
-        return storage.prepareDrop( dropped.keySet()).thenRun(() -> {
+        return storage.prepareDrop(dropped.keySet()).thenRun(() -> {
             beginChange();
             dropped.forEach((shard, command) -> {
                 shards.drop(shard, command.migrationId(), command.otherGroup());
@@ -512,8 +515,8 @@ public final class OwnedShards {
 
     /** Serializes the state deterministically. */
     public byte[] save() {
-        return OwnedShardsCodec.encode(
-                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), storage.staged().encode(), sealedStates, storage.encodeInPlace()));
+        return OwnedShardsCodec.encode(new OwnedShardsCodec.State(
+                epochs, chunksHash, shards.encode(), storage.staged().encode(), sealedStates, storage.encodeInPlace()));
     }
 
     /**

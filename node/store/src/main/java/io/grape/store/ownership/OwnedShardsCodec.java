@@ -31,7 +31,13 @@ final class OwnedShardsCodec {
 
     /** The fields of the serialized state. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record State(long[] epochs, long chunksHash, byte[] shards, byte[] staged, Map<Integer, byte[]> sealedStates, byte[] inPlace) {}
+    record State(
+            long[] epochs,
+            long chunksHash,
+            byte[] shards,
+            byte[] staged,
+            Map<Integer, byte[]> sealedStates,
+            byte[] inPlace) {}
 
     static byte[] encode(State saved) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(
@@ -65,7 +71,8 @@ final class OwnedShardsCodec {
         int shardCount = in.getInt();
         if ((version != VERSION && version != IN_PLACE_VERSION) || shardCount != expectedShards) {
             throw new IllegalArgumentException("cannot load shard ownership state: found version " + version + " with "
-                    + shardCount + " shards, expected version " + VERSION + " or " + IN_PLACE_VERSION + " with " + expectedShards);
+                    + shardCount + " shards, expected version " + VERSION + " or " + IN_PLACE_VERSION + " with "
+                    + expectedShards);
         }
         long[] epochs = new long[shardCount];
         for (int shard = 0; shard < shardCount; shard++) {

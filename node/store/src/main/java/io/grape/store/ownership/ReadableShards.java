@@ -20,7 +20,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public record ReadableShards(ShardCoverage coverage, DirectBuffer sealed, BitSet hidden) {
     /** The empty set. */
-    public static final ReadableShards NONE = new ReadableShards(ShardCoverage.NONE, new UnsafeBuffer(new byte[0]), new BitSet());
+    public static final ReadableShards NONE =
+            new ReadableShards(ShardCoverage.NONE, new UnsafeBuffer(new byte[0]), new BitSet());
 
     /** Maximum number of sealed shards listed in a reply. With more, a client that needs full coverage retries. */
     private static final int MAX_LISTED_SEALED = 512;

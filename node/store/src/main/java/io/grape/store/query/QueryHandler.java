@@ -91,11 +91,13 @@ final class QueryHandler implements ReadHandler {
         return true;
     }
 
-    private List<StageResult> run(List<Stage> stages, StageShards shards, Collection collection, StoreView view, ReadMeter meter) {
+    private List<StageResult> run(
+            List<Stage> stages, StageShards shards, Collection collection, StoreView view, ReadMeter meter) {
         boolean ownsAllShards = ownership.coverage().count()
                 == context.groups().router().table().shardCount();
         var schema = collection.schema();
-        try (PayloadSearcher searcher = collection.store().payloadIndex().searcher(view, schema, ownership.hidden(collection), meter)) {
+        try (PayloadSearcher searcher =
+                collection.store().payloadIndex().searcher(view, schema, ownership.hidden(collection), meter)) {
             StageExecutor executor = new StageExecutor(
                     new StageContext(view, schema, searcher, meter, ownsAllShards, ownership.share(schema)),
                     context.limits().maxK(),
@@ -118,9 +120,12 @@ final class QueryHandler implements ReadHandler {
         }
     }
 
-    private ErrorCode send(RequestView request, int groupId, long index, ShardCoverage coverage, List<StageResult> results) {
-        // The coordinator can remove duplicate hits and keys of a shard that two groups serve, but not duplicate counts.
-        DirectBuffer sealed = results.stream().allMatch(result -> result instanceof StageResult.Points || result instanceof StageResult.Keys)
+    private ErrorCode send(
+            RequestView request, int groupId, long index, ShardCoverage coverage, List<StageResult> results) {
+        // The coordinator can remove duplicate hits and keys of a shard that two groups serve, but not duplicate
+        // counts.
+        DirectBuffer sealed = results.stream()
+                        .allMatch(result -> result instanceof StageResult.Points || result instanceof StageResult.Keys)
                 ? ownership.sealedShards()
                 : ReadableShards.NONE.sealed();
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer(1024);

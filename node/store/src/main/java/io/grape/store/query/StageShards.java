@@ -54,7 +54,8 @@ final class StageShards {
             Stage stage = stages.get(i);
             if (stage.shardKey() != null) {
                 boolean isLookup = stage instanceof Stage.Keys
-                        || (stage instanceof Stage.Points points && !points.prefetched().isEmpty());
+                        || (stage instanceof Stage.Points points
+                                && !points.prefetched().isEmpty());
                 shardsOf(ownedKeys(i).stream()).forEach(isLookup ? counters::recordRead : counters::recordKeyedSearch);
             } else if (stage instanceof Stage.Points) {
                 counters.recordSearches(1);
@@ -67,6 +68,7 @@ final class StageShards {
     }
 
     private int shardOf(StoredIds key) {
-        return owned.shardOf(collectionId, key.keyRecord().high(), key.keyRecord().low());
+        return owned.shardOf(
+                collectionId, key.keyRecord().high(), key.keyRecord().low());
     }
 }

@@ -59,8 +59,7 @@ public final class VisiblePoints {
                     .visibleRows(view.begin(), collection.schema(), hidden, meter)
                     .count();
         } catch (VectorsException failure) {
-            if (failure.reason() != Reason.STORE_CLOSED
-                    && !data.quarantine().enterIfCorrupt(failure)) {
+            if (failure.reason() != Reason.STORE_CLOSED && !data.quarantine().enterIfCorrupt(failure)) {
                 throw failure;
             }
             return collection.store().size();

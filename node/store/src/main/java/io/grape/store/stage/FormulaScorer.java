@@ -179,9 +179,9 @@ final class FormulaScorer implements IntToDoubleFunction {
 
     private double requireFinite(double value, Expression term) {
         if (!Double.isFinite(value)) {
-            throw ModelException.badRequest(
-                    "formula term " + Checks.quote(term.toString()) + " is " + value + " for point " + context.describe(row)
-                            + ", but must be finite; check its operands, or set by_zero_default on a division");
+            throw ModelException.badRequest("formula term " + Checks.quote(term.toString()) + " is " + value
+                    + " for point " + context.describe(row)
+                    + ", but must be finite; check its operands, or set by_zero_default on a division");
         }
         return value;
     }

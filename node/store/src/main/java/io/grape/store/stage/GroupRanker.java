@@ -137,8 +137,10 @@ final class GroupRanker {
     /** Selects the rows with any of the keys, and records the indexes if they cover every type among the keys. */
     private RowSelection lookUp(Collection<Object> keys) {
         RowSelection rows = context.searcher().select(Grouping.hasAnyKey(path, keys));
-        boolean isIndexed =
-                !rows.indexes().isEmpty() && (rows.candidates().getLongCardinality() < context.searcher().visible().count() || rows.isExact());
+        boolean isIndexed = !rows.indexes().isEmpty()
+                && (rows.candidates().getLongCardinality()
+                                < context.searcher().visible().count()
+                        || rows.isExact());
         indexes = isIndexed ? rows.indexes() : List.of();
         return rows;
     }
@@ -261,7 +263,15 @@ final class GroupRanker {
     }
 
     private StageHit hitOf(RowRanker.Entry entry, List<Object> keys) {
-        return new StageHit(entry.id(), 0, (float) entry.score(), entry.orderValue(), NO_PAYLOAD, Map.of(), keys, reader.keyedIdOf(entry.row()));
+        return new StageHit(
+                entry.id(),
+                0,
+                (float) entry.score(),
+                entry.orderValue(),
+                NO_PAYLOAD,
+                Map.of(),
+                keys,
+                reader.keyedIdOf(entry.row()));
     }
 
     /** Drops the hits that the grouping does not select, and returns the others by key. */

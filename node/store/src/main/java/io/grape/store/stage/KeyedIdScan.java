@@ -66,7 +66,8 @@ final class KeyedIdScan {
         } else if (keys == null) {
             collect(new Walk(RowPosition.Order.ACROSS_KEYS, 0), null);
         } else {
-            keys.forEach(key -> collect(new Walk(RowPosition.Order.PER_KEY, key.keyRecord().high()), null));
+            keys.forEach(key ->
+                    collect(new Walk(RowPosition.Order.PER_KEY, key.keyRecord().high()), null));
         }
         return List.copyOf(page.values());
     }
@@ -81,7 +82,8 @@ final class KeyedIdScan {
             return candidates * candidates <= limit * context.view().size();
         }
         return candidates <= (long) STEPS_BEFORE_SEEK * keys.size()
-                || candidates * candidates <= limit * context.searcher().visible().count();
+                || candidates * candidates
+                        <= limit * context.searcher().visible().count();
     }
 
     private void retrieve(List<PointId> ascendingIds) {
@@ -169,7 +171,8 @@ final class KeyedIdScan {
         }
 
         private RowCursor seek(IdPosition target) {
-            RowPosition first = new RowPosition().set(section, target.id().high(), target.id().low(), target.keyPrefix());
+            RowPosition first = new RowPosition()
+                    .set(section, target.id().high(), target.id().low(), target.keyPrefix());
             return context.view().ascending(order, first, context.meter());
         }
     }

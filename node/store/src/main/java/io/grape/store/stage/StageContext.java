@@ -33,7 +33,12 @@ import org.jspecify.annotations.Nullable;
  * @param share see {@link io.grape.vectors.query.SearchParameters#share(double)}
  */
 public record StageContext(
-        StoreView view, CollectionSchema schema, PayloadSearcher searcher, WorkMeter meter, boolean ownsAllShards, double share) {
+        StoreView view,
+        CollectionSchema schema,
+        PayloadSearcher searcher,
+        WorkMeter meter,
+        boolean ownsAllShards,
+        double share) {
     /** The cost of touching a row, in the units of {@link WorkMeter}. */
     static final int ROW_COST = 256;
 

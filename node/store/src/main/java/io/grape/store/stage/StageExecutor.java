@@ -58,7 +58,9 @@ public final class StageExecutor {
      */
     public StageResult execute(Stage stage) {
         List<ShardKey> named = stage.namedKeys();
-        return execute(stage, named == null ? List.of() : named.stream().map(StoredIds::new).toList());
+        return execute(
+                stage,
+                named == null ? List.of() : named.stream().map(StoredIds::new).toList());
     }
 
     /**
@@ -108,7 +110,8 @@ public final class StageExecutor {
     }
 
     private StageResult findKeys(List<StoredIds> keys) {
-        return new StageResult.Keys(keys.stream().filter(this::exists).map(StoredIds::key).toList(), null);
+        return new StageResult.Keys(
+                keys.stream().filter(this::exists).map(StoredIds::key).toList(), null);
     }
 
     private StageResult listKeys(long fromPrefix) {

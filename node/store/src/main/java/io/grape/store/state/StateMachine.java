@@ -311,7 +311,13 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
 
     private void onChangePin(DirectBuffer payload, int offset) {
         ChangePinDecoder change = new ChangePinDecoder().wrapAndApplyHeader(payload, offset, header);
-        stores.pins().apply(change, index, backupVersion(lastWriteIndex), stores.collections().all(), replies);
+        stores.pins()
+                .apply(
+                        change,
+                        index,
+                        backupVersion(lastWriteIndex),
+                        stores.collections().all(),
+                        replies);
     }
 
     private void onActivate(DirectBuffer payload, int offset) {

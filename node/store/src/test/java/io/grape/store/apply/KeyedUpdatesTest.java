@@ -73,7 +73,8 @@ class KeyedUpdatesTest {
     private static final PointId UUID_ID = PointId.of(new UUID(-1, 5));
     private static final Selector ALL = where(Filter.all());
 
-    private final WriteValidator validator = new WriteValidator(NodeLimits.defaults(), 1 << 20, DiskSpaceMonitor.UNLIMITED);
+    private final WriteValidator validator =
+            new WriteValidator(NodeLimits.defaults(), 1 << 20, DiskSpaceMonitor.UNLIMITED);
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private DataStateMachine machine;
     private CollectionStore store;
@@ -117,7 +118,8 @@ class KeyedUpdatesTest {
         store = machine.catalog().byId(COLLECTION).store();
         for (ShardKey key : List.of(A, B)) {
             Point withUuid = new Point(UUID_ID, Map.of(), Payloads.of(Map.of("n", 2)));
-            assertThat(under(key, KeyChange.CREATE, Update.upsert(point(0, 1), withUuid))).isEqualTo("3 changed");
+            assertThat(under(key, KeyChange.CREATE, Update.upsert(point(0, 1), withUuid)))
+                    .isEqualTo("3 changed");
         }
     }
 
@@ -160,7 +162,9 @@ class KeyedUpdatesTest {
                         Update.delete(ALL).shardKey(A)))
                 .isEqualTo("5 changed");
         assertThat(rows(A)).extracting(row -> KeyedRows.key(row)).containsExactly(A);
-        assertThat(rows(B).subList(1, 4)).extracting(row -> Payloads.parse(row.payload()).get("n").intValue()).containsExactly(1, 15, 7);
+        assertThat(rows(B).subList(1, 4))
+                .extracting(row -> Payloads.parse(row.payload()).get("n").intValue())
+                .containsExactly(1, 15, 7);
     }
 
     @Test
@@ -173,9 +177,12 @@ class KeyedUpdatesTest {
     @Test
     void errorsNameTheApplicationsIdsAndChangeNothing() {
         long sequence = store.writerView().sequence();
-        assertThat(under(A, Update.delete(ALL), Update.clearPayload(ids(8)))).startsWith("UNKNOWN_POINT: point 8 of shard key");
-        assertThat(under(B, Update.delete(ids(0)).ifVersion(0))).startsWith("VERSION_MISMATCH: point 0 of shard key 1 ");
-        assertThat(under(A, Update.append(where(field("n").gt(1)), "n", 1))).contains("PAYLOAD_CONFLICT", UUID_ID.toString());
+        assertThat(under(A, Update.delete(ALL), Update.clearPayload(ids(8))))
+                .startsWith("UNKNOWN_POINT: point 8 of shard key");
+        assertThat(under(B, Update.delete(ids(0)).ifVersion(0)))
+                .startsWith("VERSION_MISMATCH: point 0 of shard key 1 ");
+        assertThat(under(A, Update.append(where(field("n").gt(1)), "n", 1)))
+                .contains("PAYLOAD_CONFLICT", UUID_ID.toString());
         assertThat(under(ABSENT, Update.clearPayload(ids(0)))).startsWith("UNKNOWN_SHARD_KEY");
         assertThat(under(ABSENT, KeyChange.DELETE)).startsWith("UNKNOWN_SHARD_KEY");
         assertThat(under(A, KeyChange.DELETE, Update.upsert(point(1, 1)))).startsWith("UNKNOWN_SHARD_KEY");
@@ -183,7 +190,8 @@ class KeyedUpdatesTest {
         assertThat(under(A, KeyChange.SHRINK, Update.delete(ids(0)))).startsWith("BAD_REQUEST");
         assertThat(update(Update.delete(ALL))).startsWith("BAD_REQUEST: Shard key not specified");
         assertThat(submit(new Requests().delete(2, 1, COLLECTION, 0))).isEqualTo("BAD_REQUEST");
-        assertThat(submit(new Requests().create(1, 2, "c", SCHEMA.sharding(Sharding.BY_ID)))).startsWith("COLLECTION_EXISTS");
+        assertThat(submit(new Requests().create(1, 2, "c", SCHEMA.sharding(Sharding.BY_ID))))
+                .startsWith("COLLECTION_EXISTS");
         assertThat(store.writerView().sequence()).isEqualTo(sequence);
     }
 
@@ -218,8 +226,10 @@ class KeyedUpdatesTest {
         assertThat(under(A, Update.delete(ids(UUID_ID)))).contains("same hash");
         assertThat(importRow(row(taken, new KeyedId(A, UUID_ID)))).contains("same hash");
         assertThat(importRow(keyRecord(ABSENT, ABSENT))).contains("same hash");
-        assertThat(KeyedRows.exists(store.writerView(), new StoredIds(ABSENT), new Row())).isFalse();
-        assertThat(KeyedRows.find(store.writerView(), new StoredIds(A), UUID_ID, new Row())).isEqualTo(StoreView.NO_ROW);
+        assertThat(KeyedRows.exists(store.writerView(), new StoredIds(ABSENT), new Row()))
+                .isFalse();
+        assertThat(KeyedRows.find(store.writerView(), new StoredIds(A), UUID_ID, new Row()))
+                .isEqualTo(StoreView.NO_ROW);
     }
 
     @Test
@@ -253,7 +263,9 @@ class KeyedUpdatesTest {
     }
 
     private static Row keyRecord(ShardKey hashed, ShardKey held) {
-        return new Row().reset(new StoredIds(hashed).keyRecord().high(), 0, 1).putOpaque(Column.SHARD_KEY, held.toBytes());
+        return new Row()
+                .reset(new StoredIds(hashed).keyRecord().high(), 0, 1)
+                .putOpaque(Column.SHARD_KEY, held.toBytes());
     }
 
     /** Returns the record of a key, followed by its points. */
@@ -268,15 +280,22 @@ class KeyedUpdatesTest {
 
     private void activate(int version) {
         var encoder = new ActivateFeatureVersionEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        machine.apply(++index, EntryType.COMMAND.value(), buffer, 0, encoder.featureVersion(version).limit());
+        machine.apply(
+                ++index,
+                EntryType.COMMAND.value(),
+                buffer,
+                0,
+                encoder.featureVersion(version).limit());
     }
 
     private String under(ShardKey key, Update... operations) {
-        return update(Stream.of(operations).map(operation -> operation.shardKey(key)).toArray(Update[]::new));
+        return update(
+                Stream.of(operations).map(operation -> operation.shardKey(key)).toArray(Update[]::new));
     }
 
     private String update(Update... operations) {
-        byte[] body = UpdateBatches.join(Stream.of(operations).map(UpdateBatches::encode).toList());
+        byte[] body = UpdateBatches.join(
+                Stream.of(operations).map(UpdateBatches::encode).toList());
         return submit(new Requests().update(9, index, COLLECTION, body));
     }
 
@@ -284,7 +303,8 @@ class KeyedUpdatesTest {
         ExpandableArrayBuffer encoded = new ExpandableArrayBuffer();
         var encoder = new ImportRowsEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         encoder.clientId(9).sequence(index).collectionId(COLLECTION).rowCount(1);
-        return submit(buffer, encoder.putRows(encoded, 0, row.encode(encoded, 0)).limit());
+        return submit(
+                buffer, encoder.putRows(encoded, 0, row.encode(encoded, 0)).limit());
     }
 
     private String submit(Requests request) {

@@ -84,10 +84,13 @@ class ManyKeysTest {
                     Outcome outcome = search(fixture, view, key, centre, SearchParameters.DEFAULT_EF);
                     int size = key.vectors().size();
                     assertThat(outcome.recall()).as("recall of key %d", rank).isGreaterThanOrEqualTo(0.95);
-                    assertThat(outcome.rowsRead()).as("rows read for key %d", rank).isLessThanOrEqualTo(2L * size + K);
+                    assertThat(outcome.rowsRead())
+                            .as("rows read for key %d", rank)
+                            .isLessThanOrEqualTo(2L * size + K);
                 }
             }
-            Outcome near = search(fixture, view, keys.getFirst(), keys.getFirst().centre(), graphEf);
+            Outcome near =
+                    search(fixture, view, keys.getFirst(), keys.getFirst().centre(), graphEf);
             Outcome far = search(fixture, view, keys.getFirst(), keys.get(1).centre(), graphEf);
             assertThat(near.rowsRead()).as("rows read with the graph").isLessThan(largest * 3L / 4);
             assertThat(Math.min(near.recall(), far.recall())).isGreaterThanOrEqualTo(0.95);

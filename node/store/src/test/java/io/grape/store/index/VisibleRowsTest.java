@@ -61,7 +61,8 @@ class VisibleRowsTest {
         shardIndex = new ShardRowIndex(fixture.store, SHARDS, this::shardOf);
         fixture.index.setShardIndex(shardIndex);
         if (hasKeys) {
-            KEYS.forEach(key -> fixture.store.put(new Row().reset(key.keyRecord().high(), 0, 1)));
+            KEYS.forEach(
+                    key -> fixture.store.put(new Row().reset(key.keyRecord().high(), 0, 1)));
         }
     }
 
@@ -174,24 +175,33 @@ class VisibleRowsTest {
         assertThat(drain(visible.ascendingIdsWithKeyRecords(PointId.of(0)))).isEqualTo(scan(view, isInScope));
 
         Map<Filter, IntPredicate> filters = Map.of(
-                Filter.all(), _ -> true,
-                Filter.field("u").lt(5), row -> view.version(row) < 5,
-                Filter.field("n").lt(5), row -> view.version(row) < 5,
-                new Filter.Not(Filter.field("n").lt(5)), row -> view.version(row) >= 5,
-                Filter.hasId(PointId.list(0, 1, 2, 3, 4, 5)), row -> view.idLow(row) <= 5);
-        filters.forEach((filter, matches) -> assertThat(searcher.select(filter).rows().stream().boxed().toList())
+                Filter.all(),
+                _ -> true,
+                Filter.field("u").lt(5),
+                row -> view.version(row) < 5,
+                Filter.field("n").lt(5),
+                row -> view.version(row) < 5,
+                new Filter.Not(Filter.field("n").lt(5)),
+                row -> view.version(row) >= 5,
+                Filter.hasId(PointId.list(0, 1, 2, 3, 4, 5)),
+                row -> view.idLow(row) <= 5);
+        filters.forEach((filter, matches) -> assertThat(
+                        searcher.select(filter).rows().stream().boxed().toList())
                 .as("%s", filter)
                 .isEqualTo(points.stream().filter(matches::test).sorted().toList()));
 
         RowSelection all = searcher.select(Filter.all());
         Map<Object, Long> facet = new HashMap<>();
         searcher.facet(N, all, facet::put);
-        assertThat(facet).isEqualTo(points.stream().collect(Collectors.groupingBy(view::version, Collectors.counting())));
+        assertThat(facet)
+                .isEqualTo(points.stream().collect(Collectors.groupingBy(view::version, Collectors.counting())));
         List<Integer> best = points.stream()
                 .sorted(Comparator.comparingLong(row -> -view.version(row)))
                 .limit(10)
                 .toList();
-        assertThat(searcher.orderBy(N, true, null, 10, all)).map(OrderedRow::row).isEqualTo(best);
+        assertThat(searcher.orderBy(N, true, null, 10, all))
+                .map(OrderedRow::row)
+                .isEqualTo(best);
         assertThat(searcher.sparseTopK(0, new int[] {0}, new float[] {1}, 10, all))
                 .map(ScoredRow::row)
                 .isEqualTo(best);

@@ -30,7 +30,8 @@ class ExportDigestTest {
     private MappedStore store;
 
     private Catalog<Collection> catalog() {
-        return Catalog.<Collection>empty().apply(new CatalogEntry(1, 2, List.of(DEFINITION)), definition -> new Collection(definition, store));
+        return Catalog.<Collection>empty()
+                .apply(new CatalogEntry(1, 2, List.of(DEFINITION)), definition -> new Collection(definition, store));
     }
 
     @Test
@@ -57,7 +58,9 @@ class ExportDigestTest {
                 while (!digest.advance()) {
                     write(10);
                 }
-                assertThat(scan().isMatchedBy(digest.result(), ShardDigest.partsOf(catalog()))).as("round %d", round).isTrue();
+                assertThat(scan().isMatchedBy(digest.result(), ShardDigest.partsOf(catalog())))
+                        .as("round %d", round)
+                        .isTrue();
             }
         } finally {
             store.close();
@@ -66,7 +69,9 @@ class ExportDigestTest {
 
     private void write(int count) {
         for (int i = 0; i < count; i++) {
-            Row row = new Row().reset(0, random.nextInt(2_000), random.nextInt(1 << 30)).putPayload(new byte[random.nextInt(2_000)]);
+            Row row = new Row()
+                    .reset(0, random.nextInt(2_000), random.nextInt(1 << 30))
+                    .putPayload(new byte[random.nextInt(2_000)]);
             switch (random.nextInt(4)) {
                 case 0 -> store.delete(0, row.idLow());
                 case 1 -> store.setPayload(row);

@@ -159,7 +159,9 @@ class HiddenShardReadsTest {
     @Test
     void exportSkipsHiddenRows() {
         var export = new ExportRowsEncoder().wrapAndApplyHeader(request, 0, header);
-        execute(new ExportHandler(context, node), export.collectionId(1).pageBytes(1 << 16).limit());
+        execute(
+                new ExportHandler(context, node),
+                export.collectionId(1).pageBytes(1 << 16).limit());
 
         var page = new ExportedRowsDecoder().wrapAndApplyHeader(new UnsafeBuffer(body()), 0, replyHeader);
         assertThat(page.rowCount()).isEqualTo(visibleIds.size());

@@ -37,7 +37,8 @@ class KeyedIdScanTest {
     private static final int COUNT = 2_000;
     private static final ShardKey LARGE = ShardKey.of("large");
     private static final CollectionSchema SCHEMA = CollectionSchema.empty().sharding(Sharding.BY_KEY);
-    private static final QueryRequest PAGE = QueryRequest.of(new Query.IdOrder()).limit(3);
+    private static final QueryRequest PAGE =
+            QueryRequest.of(new Query.IdOrder()).limit(3);
     private static final List<PointId> UUIDS =
             IntStream.range(0, COUNT).mapToObj(i -> PointId.of(new UUID(i, -i))).toList();
     private static PointStore store;
@@ -94,7 +95,8 @@ class KeyedIdScanTest {
     @Test
     void retrievalWithoutAKeySearchesForEachId() {
         assertFindsWithoutScan(
-                Stage.Points.among(List.of(UUIDS.get(1500), PointId.of(9), PointId.of(2)), PAGE).distinct(),
+                Stage.Points.among(List.of(UUIDS.get(1500), PointId.of(9), PointId.of(2)), PAGE)
+                        .distinct(),
                 List.of(PointId.of(2), UUIDS.get(1500)));
     }
 

@@ -50,7 +50,11 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     /** Returns these views with another state of the import in place. */
     public ShardViews with(InPlaceProgress inPlace) {
         var next = new DestinationView(
-                destination.ownership(), destination.rounds(), destination.lastRoundRows(), destination.verification(), inPlace);
+                destination.ownership(),
+                destination.rounds(),
+                destination.lastRoundRows(),
+                destination.verification(),
+                inPlace);
         return new ShardViews(source, next, cursor);
     }
 
@@ -58,7 +62,8 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     public byte[] encode() {
         InPlaceProgress inPlace = destination.inPlace();
         boolean isInPlace = !inPlace.equals(InPlaceProgress.NONE);
-        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(isInPlace ? IN_PLACE_VERSION : VERSION);
+        ByteCursor out =
+                new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(isInPlace ? IN_PLACE_VERSION : VERSION);
         source.ownership().encode(out);
         source.sealedDigest().encode(out);
         out.putInt(source.isPurgePending() ? 1 : 0);
@@ -80,7 +85,8 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
 
     /** Returns whether the bytes are in a supported format. The sender may be running a different version. */
     public static boolean canDecode(DirectBuffer buffer, int offset, int length) {
-        if ((length != ENCODED_BYTES && length != IN_PLACE_BYTES) || buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) != versionOf(length)) {
+        if ((length != ENCODED_BYTES && length != IN_PLACE_BYTES)
+                || buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) != versionOf(length)) {
             return false;
         }
         int verification = buffer.getInt(offset + VERIFICATION_OFFSET, ByteOrder.LITTLE_ENDIAN);

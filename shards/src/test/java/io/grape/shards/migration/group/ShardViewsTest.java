@@ -29,7 +29,8 @@ class ShardViewsTest {
 
     @Test
     void progressInPlaceRoundTrips() {
-        for (var progress : List.of(new InPlaceProgress(true, false, true, 7), new InPlaceProgress(false, true, false, 0))) {
+        for (var progress :
+                List.of(new InPlaceProgress(true, false, true, 7), new InPlaceProgress(false, true, false, 0))) {
             ShardViews views = randomViews(new Random(3)).with(progress);
             UnsafeBuffer buffer = new UnsafeBuffer(views.encode());
             assertThat(ShardViews.canDecode(buffer, 0, buffer.capacity())).isTrue();

@@ -130,11 +130,11 @@ final class CsvTable implements Table {
     /** Identifiers such as 2101.00010 only look like numbers. */
     private boolean isText(int column, String name, ReadOptions options) {
         String keyColumn = options.columns().shardKeyColumn();
-if (name.equals(keyColumn) || Integer.toString(column + 1).equals(keyColumn)) {
-// The type of a shard key must not depend on the other rows of its file.
-return true;
-}
-boolean isId =
+        if (name.equals(keyColumn) || Integer.toString(column + 1).equals(keyColumn)) {
+            // The type of a shard key must not depend on the other rows of its file.
+            return true;
+        }
+        boolean isId =
                 SchemaInference.isIdName(name) || name.equals(options.columns().idColumn());
         boolean isLabel = name.matches("(?i)|.*[_ ]id");
         return cells(column, 0)

@@ -1,12 +1,5 @@
 package io.grape.ingest.format;
 
-import java.util.Objects;
-import tools.jackson.databind.node.ObjectNode;
-import io.grape.model.key.ShardKey;
-import io.grape.model.json.ShardKeyCodec;
-import io.grape.model.schema.Sharding;
-import io.grape.model.json.Input;
-import io.grape.mapping.KeyValues;
 import dev.hardwood.OutputFile;
 import dev.hardwood.metadata.CompressionCodec;
 import dev.hardwood.metadata.LogicalType;
@@ -16,13 +9,18 @@ import dev.hardwood.schema.FileSchema;
 import dev.hardwood.writer.ColumnEncoding;
 import dev.hardwood.writer.ParquetFileWriter;
 import dev.hardwood.writer.WriterConfig;
+import io.grape.mapping.KeyValues;
 import io.grape.mapping.VectorField;
 import io.grape.model.Payloads;
 import io.grape.model.Vector;
+import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import java.io.IOException;
 import java.io.Writer;
@@ -31,10 +29,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.io.NumberInput;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes points so that an import reproduces them. A file includes the collection's schema, because the metric and the
@@ -46,10 +46,10 @@ public final class ExportFile {
 
     static final String SHARD_KEY = "shard_key";
 
-/** Member of the recorded schema that lists the shard keys without points. */
-private static final String EMPTY_KEYS = "empty_shard_keys";
+    /** Member of the recorded schema that lists the shard keys without points. */
+    private static final String EMPTY_KEYS = "empty_shard_keys";
 
-private static final long GROUP_BYTES = 16 << 20;
+    private static final long GROUP_BYTES = 16 << 20;
 
     private ExportFile() {}
 
@@ -79,7 +79,8 @@ private static final long GROUP_BYTES = 16 << 20;
     }
 
     /** Writes JSON Lines, closes the writer and returns the number of points. */
-    public static long writeJsonLines(Writer out, CollectionSchema schema, List<ShardKey> emptyKeys, Iterable<Hit> points) throws IOException {
+    public static long writeJsonLines(
+            Writer out, CollectionSchema schema, List<ShardKey> emptyKeys, Iterable<Hit> points) throws IOException {
         long count = 0;
         try (JsonGenerator json =
                 JsonValues.JSON.writer().withRootValueSeparator("").createGenerator(out)) {
@@ -90,8 +91,10 @@ private static final long GROUP_BYTES = 16 << 20;
                                 point.id().isUuid()
                                         ? "\"" + point.id() + "\""
                                         : point.id().toString());
-                if (point.shardKey() != null) { json.writeName(SHARD_KEY).writeRawValue(Trees.toJson(ShardKeyCodec.encodeKey(point.shardKey()))); }
-if (hasOnlyDefault(schema)) {
+                if (point.shardKey() != null) {
+                    json.writeName(SHARD_KEY).writeRawValue(Trees.toJson(ShardKeyCodec.encodeKey(point.shardKey())));
+                }
+                if (hasOnlyDefault(schema)) {
                     point.vectors().values().forEach(vector -> writeVector(json.writeName(Table.VECTOR), vector));
                 } else if (!point.vectors().isEmpty()) {
                     json.writeObjectPropertyStart(Table.VECTOR);
@@ -111,23 +114,24 @@ if (hasOnlyDefault(schema)) {
     }
 
     private static String declaration(CollectionSchema schema, List<ShardKey> emptyKeys) {
-ObjectNode tree = SchemaCodec.encode(schema);
-return Trees.toJson(emptyKeys.isEmpty() ? tree : tree.set(EMPTY_KEYS, Trees.array(emptyKeys, ShardKeyCodec::encodeKey)));
-}
+        ObjectNode tree = SchemaCodec.encode(schema);
+        return Trees.toJson(
+                emptyKeys.isEmpty() ? tree : tree.set(EMPTY_KEYS, Trees.array(emptyKeys, ShardKeyCodec::encodeKey)));
+    }
 
-static List<ShardKey> emptyKeys(String declaration) {
-return Input.of(Trees.fromJson(declaration)).get(EMPTY_KEYS).optionalList(ShardKeyCodec::key);
-}
+    static List<ShardKey> emptyKeys(String declaration) {
+        return Input.of(Trees.fromJson(declaration)).get(EMPTY_KEYS).optionalList(ShardKeyCodec::key);
+    }
 
-/** Returns the text that {@link KeyValues#parse} maps to a point's key, because a Parquet column has one type. */
-static String keyText(Hit point) {
-if (point.shardKey() instanceof ShardKey.Text(String text)) {
-return KeyValues.parse(text).equals(text) ? text : "\"" + text + "\"";
-}
-return Objects.requireNonNull(point.shardKey()).toString();
-}
+    /** Returns the text that {@link KeyValues#parse} maps to a point's key, because a Parquet column has one type. */
+    static String keyText(Hit point) {
+        if (point.shardKey() instanceof ShardKey.Text(String text)) {
+            return KeyValues.parse(text).equals(text) ? text : "\"" + text + "\"";
+        }
+        return Objects.requireNonNull(point.shardKey()).toString();
+    }
 
-static String payload(Hit point) {
+    static String payload(Hit point) {
         return point.payload().isEmpty() ? "{}" : new String(Payloads.toBytes(point.payload()), StandardCharsets.UTF_8);
     }
 
@@ -158,7 +162,8 @@ static String payload(Hit point) {
     }
 
     /** Writes a Parquet file and returns the number of points. */
-    public static long writeParquet(Path path, CollectionSchema schema, List<ShardKey> emptyKeys, Iterable<Hit> points) throws IOException {
+    public static long writeParquet(Path path, CollectionSchema schema, List<ShardKey> emptyKeys, Iterable<Hit> points)
+            throws IOException {
         WriterConfig config = WriterConfig.builder()
                 .codec(CompressionCodec.SNAPPY)
                 .encoding(ColumnEncoding.PLAIN)
@@ -181,8 +186,10 @@ static String payload(Hit point) {
         Consumer<FileSchema.ElementBuilder> floats = element -> element.primitive(PhysicalType.FLOAT, required);
         FileSchema.Builder builder =
                 FileSchema.builder("points").addColumn("id", PhysicalType.BYTE_ARRAY, required, LogicalType.string());
-        if (schema.sharding() == Sharding.BY_KEY) { builder.addColumn(SHARD_KEY, PhysicalType.BYTE_ARRAY, required, LogicalType.string()); }
-for (VectorColumn column : schema.columns()) {
+        if (schema.sharding() == Sharding.BY_KEY) {
+            builder.addColumn(SHARD_KEY, PhysicalType.BYTE_ARRAY, required, LogicalType.string());
+        }
+        for (VectorColumn column : schema.columns()) {
             String name = columnName(column.name());
             switch (column.spec().kind()) {
                 case DENSE -> builder.list(name, RepetitionType.OPTIONAL, floats);

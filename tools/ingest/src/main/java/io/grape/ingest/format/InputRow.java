@@ -1,6 +1,5 @@
 package io.grape.ingest.format;
 
-import io.grape.model.key.ShardKey;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.mapping.Values;
 import io.grape.model.ModelException;
@@ -8,6 +7,7 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.ShardKey;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +23,7 @@ public final class InputRow {
     private boolean hasId;
     private long idHigh;
     private long idLow;
-private @Nullable ShardKey shardKey;
+    private @Nullable ShardKey shardKey;
     private float[] buffer = NO_VECTOR;
     private Map<String, Object> bufferByName = Map.of();
     private Map<String, Object> vectors = Map.of();
@@ -35,7 +35,7 @@ private @Nullable ShardKey shardKey;
     /** Releases the row's values. */
     public void clear() {
         hasId = false;
-shardKey = null;
+        shardKey = null;
         vectors = Map.of();
         payload = null;
         point = null;
@@ -116,12 +116,16 @@ shardKey = null;
         return idLow;
     }
 
-    void shardKey(@Nullable ShardKey key) { shardKey = key; }
+    void shardKey(@Nullable ShardKey key) {
+        shardKey = key;
+    }
 
-/** Returns the shard key, or null if the import has no keys. */
-public @Nullable ShardKey shardKey() { return shardKey; }
+    /** Returns the shard key, or null if the import has no keys. */
+    public @Nullable ShardKey shardKey() {
+        return shardKey;
+    }
 
-/** Returns whether the row has a dense default vector and no other. */
+    /** Returns whether the row has a dense default vector and no other. */
     public boolean isPlain() {
         return vectors.size() == 1 && vectors.get(Vector.DEFAULT_NAME) instanceof float[];
     }

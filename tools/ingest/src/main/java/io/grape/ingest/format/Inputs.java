@@ -1,13 +1,13 @@
 package io.grape.ingest.format;
 
-import io.grape.model.key.ShardKey;
-import io.grape.model.schema.Sharding;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.mapping.Ids;
 import io.grape.mapping.VectorField;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -131,9 +131,13 @@ public final class Inputs {
             return;
         }
         files.add(file);
-if ((file.mapping().shardKeyColumn() == null) != (files.getFirst().mapping().shardKeyColumn() == null)) {
-throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "only one of " + files.getFirst().path() + " and " + path + " has shard keys; import them separately");
-}
+        if ((file.mapping().shardKeyColumn() == null)
+                != (files.getFirst().mapping().shardKeyColumn() == null)) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "only one of " + files.getFirst().path() + " and " + path
+                            + " has shard keys; import them separately");
+        }
         if (!file.vectors().equals(files.getFirst().vectors())) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
@@ -159,16 +163,16 @@ throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "only one of " + files
     }
 
     /** Returns whether the rows have shard keys. Either all valid rows do, or none. */
-public boolean hasShardKeys() {
-return options.shardKey() != null || files.getFirst().mapping().shardKeyColumn() != null;
-}
+    public boolean hasShardKeys() {
+        return options.shardKey() != null || files.getFirst().mapping().shardKeyColumn() != null;
+    }
 
-/** Returns the shard keys without points that exports have recorded. */
-public List<ShardKey> emptyKeys() {
-return files.stream().flatMap(file -> file.emptyKeys().stream()).toList();
-}
+    /** Returns the shard keys without points that exports have recorded. */
+    public List<ShardKey> emptyKeys() {
+        return files.stream().flatMap(file -> file.emptyKeys().stream()).toList();
+    }
 
-/** Returns a digest of the files that does not depend on their location. */
+    /** Returns a digest of the files that does not depend on their location. */
     public UUID identity() {
         return Ids.hash(files.stream().map(SourceFile::identity).toList().toString());
     }
@@ -270,6 +274,8 @@ return files.stream().flatMap(file -> file.emptyKeys().stream()).toList();
 
     /** Starts reading all files. Rows are numbered consecutively, if they would be in a new collection. */
     public RowSource open(long firstId) {
-        return hasIds() || (hasShardKeys() && options.firstId() == null) ? open(Map.of()) : new RowSource(files, options, (_, rowsBefore) -> firstId + rowsBefore);
+        return hasIds() || (hasShardKeys() && options.firstId() == null)
+                ? open(Map.of())
+                : new RowSource(files, options, (_, rowsBefore) -> firstId + rowsBefore);
     }
 }

@@ -1,11 +1,11 @@
 package io.grape.ingest.format;
 
-import io.grape.model.schema.Sharding;
 import dev.hardwood.Validity;
 import dev.hardwood.writer.ColumnBatch;
 import io.grape.model.Vector;
 import io.grape.model.query.Hit;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.stage.StageHit;
 import java.nio.FloatBuffer;
@@ -54,8 +54,14 @@ final class ParquetBatch {
                 points.stream()
                         .map(point -> point.id().toString().getBytes(StandardCharsets.UTF_8))
                         .toArray(byte[][]::new));
-        if (schema.sharding() == Sharding.BY_KEY) { batch.bytes(ExportFile.SHARD_KEY, points.stream().map(point -> ExportFile.keyText(point).getBytes(StandardCharsets.UTF_8)).toArray(byte[][]::new)); }
-batch.bytes("payload", payloads.toArray(byte[][]::new));
+        if (schema.sharding() == Sharding.BY_KEY) {
+            batch.bytes(
+                    ExportFile.SHARD_KEY,
+                    points.stream()
+                            .map(point -> ExportFile.keyText(point).getBytes(StandardCharsets.UTF_8))
+                            .toArray(byte[][]::new));
+        }
+        batch.bytes("payload", payloads.toArray(byte[][]::new));
         schema.columns().forEach(column -> writeVectors(batch, column));
     }
 

@@ -1,8 +1,8 @@
 package io.grape.ingest.format;
 
-import io.grape.model.key.ShardKey;
 import io.grape.codecs.GrapeException;
 import io.grape.mapping.MappingOptions;
+import io.grape.model.key.ShardKey;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -21,16 +21,22 @@ public record ReadOptions(
         MappingOptions columns,
         @Nullable String dataset,
         @Nullable Boolean header,
-        @Nullable Long firstId, @Nullable ShardKey shardKey) {
+        @Nullable Long firstId,
+        @Nullable ShardKey shardKey) {
     /** Infers everything. */
     public static final ReadOptions DEFAULTS = new ReadOptions(null, MappingOptions.DEFAULTS, null, null, null);
 
     /** Creates options without a common shard key. */
-public ReadOptions(@Nullable InputFormat format, MappingOptions columns, @Nullable String dataset, @Nullable Boolean header, @Nullable Long firstId) {
-this(format, columns, dataset, header, firstId, null);
-}
+    public ReadOptions(
+            @Nullable InputFormat format,
+            MappingOptions columns,
+            @Nullable String dataset,
+            @Nullable Boolean header,
+            @Nullable Long firstId) {
+        this(format, columns, dataset, header, firstId, null);
+    }
 
-/** Rejects options that have no effect on a format. */
+    /** Rejects options that have no effect on a format. */
     void requireApplicable(OpenFile file, InputFormat fileFormat) {
         String files = fileFormat.name().toLowerCase(Locale.ROOT) + " files";
         if (dataset != null

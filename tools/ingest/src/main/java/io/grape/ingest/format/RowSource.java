@@ -1,16 +1,16 @@
 package io.grape.ingest.format;
 
-import io.grape.model.key.ShardKey;
-import io.grape.mapping.KeyValues;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.mapping.ColumnMapping;
 import io.grape.mapping.Ids;
+import io.grape.mapping.KeyValues;
 import io.grape.mapping.MappingException;
 import io.grape.mapping.MappingOptions;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
+import io.grape.model.key.ShardKey;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class RowSource implements AutoCloseable {
      */
     public boolean next(InputRow row) throws IOException {
         row.clear();
-row.shardKey(options.shardKey());
+        row.shardKey(options.shardKey());
         if (!advance(row)) {
             return false;
         }
@@ -132,8 +132,10 @@ row.shardKey(options.shardKey());
             row.id(pointId(id));
         }
         Object key = mapping.shardKey(values);
-if (key != null) { row.shardKey(shardKey(source.hasUntypedKeys() && key instanceof String text ? KeyValues.parse(text) : key)); }
-row.vectors(mapping.vectors(values));
+        if (key != null) {
+            row.shardKey(shardKey(source.hasUntypedKeys() && key instanceof String text ? KeyValues.parse(text) : key));
+        }
+        row.vectors(mapping.vectors(values));
         if (values.get(mapping.payloadColumn()) instanceof String text
                 && JsonValues.containerOrText(text) instanceof Map<?, ?> members) {
             values.put(mapping.payloadColumn(), members);
@@ -158,11 +160,11 @@ row.vectors(mapping.vectors(values));
     }
 
     /** Converts a result of {@link KeyValues}. */
-public static ShardKey shardKey(Object key) {
-return key instanceof Long number ? ShardKey.of(number) : ShardKey.of((String) key);
-}
+    public static ShardKey shardKey(Object key) {
+        return key instanceof Long number ? ShardKey.of(number) : ShardKey.of((String) key);
+    }
 
-private void generateId(InputRow row) {
+    private void generateId(InputRow row) {
         if (options.columns().idColumn() != null) {
             throw new MappingException("id column '" + source.mapping().idColumn() + "' is null or missing");
         }

@@ -1,7 +1,5 @@
 package io.grape.ingest.format;
 
-import io.grape.model.key.ShardKey;
-import io.grape.model.schema.Sharding;
 import io.grape.mapping.ColumnMapping;
 import io.grape.mapping.Ids;
 import io.grape.mapping.MappingException;
@@ -10,8 +8,10 @@ import io.grape.mapping.SchemaInference;
 import io.grape.mapping.VectorField;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
@@ -51,7 +51,9 @@ record SourceFile(
         UUID identity,
         Map<String, Object> partition,
         ColumnMapping mapping,
-        @Nullable String leadingId, boolean hasUntypedKeys, List<ShardKey> emptyKeys,
+        @Nullable String leadingId,
+        boolean hasUntypedKeys,
+        List<ShardKey> emptyKeys,
         @Nullable CollectionSchema schema,
         Metric metric,
         List<String> unread) {
@@ -83,12 +85,16 @@ record SourceFile(
                         format == InputFormat.GLOVE && sample.getFirst().containsKey(WordTable.WORD)
                                 ? withWordIds(options.columns())
                                 : options.columns();
-                boolean hasExportedKeys = schema != null && schema.sharding() == Sharding.BY_KEY && !columns.droppedColumns().contains(ExportFile.SHARD_KEY);
-if (hasExportedKeys && columns.shardKeyColumn() == null) { columns = columns.shardKeyColumn(ExportFile.SHARD_KEY); }
-ColumnMapping mapping = SchemaInference.infer(
+                boolean hasExportedKeys = schema != null
+                        && schema.sharding() == Sharding.BY_KEY
+                        && !columns.droppedColumns().contains(ExportFile.SHARD_KEY);
+                if (hasExportedKeys && columns.shardKeyColumn() == null) {
+                    columns = columns.shardKeyColumn(ExportFile.SHARD_KEY);
+                }
+                ColumnMapping mapping = SchemaInference.infer(
                         sample, columns, schema == null ? null : ExportFile.fields(format, schema));
                 requireEffect(options, mapping, file);
-hasExportedKeys &= ExportFile.SHARD_KEY.equals(mapping.shardKeyColumn());
+                hasExportedKeys &= ExportFile.SHARD_KEY.equals(mapping.shardKeyColumn());
                 UUID identity = Ids.hash(name + "\n" + options.dataset() + "\n" + digest(path));
                 return new SourceFile(
                         path,
@@ -98,8 +104,10 @@ hasExportedKeys &= ExportFile.SHARD_KEY.equals(mapping.shardKeyColumn());
                         partition,
                         mapping,
                         sample.isEmpty() ? null : describeId(sample.getFirst(), mapping),
-format == InputFormat.CSV || format == InputFormat.TSV || (hasExportedKeys && format == InputFormat.PARQUET),
-hasExportedKeys && declared != null ? ExportFile.emptyKeys(declared) : List.of(),
+                        format == InputFormat.CSV
+                                || format == InputFormat.TSV
+                                || (hasExportedKeys && format == InputFormat.PARQUET),
+                        hasExportedKeys && declared != null ? ExportFile.emptyKeys(declared) : List.of(),
                         columns.vectorColumns().isEmpty() ? schema : null,
                         format == InputFormat.HDF5 ? Hdf5Cursor.metric(path) : Metric.COSINE,
                         table.unread());
@@ -112,25 +120,36 @@ hasExportedKeys && declared != null ? ExportFile.emptyKeys(declared) : List.of()
     }
 
     private static void requireEffect(ReadOptions options, ColumnMapping mapping, OpenFile file) {
-if (options.firstId() != null && mapping.idColumn() != null) {
-throw ReadOptions.noEffect( file, "--first-id", "the rows have their own ids and --generate-ids is not given");
-}
-if (options.shardKey() != null && mapping.shardKeyColumn() != null) {
-throw ReadOptions.noEffect(file, "--shard-key", "the rows have their own keys and --drop-column " + mapping.shardKeyColumn() + " is not given");
-}
-}
+        if (options.firstId() != null && mapping.idColumn() != null) {
+            throw ReadOptions.noEffect(
+                    file, "--first-id", "the rows have their own ids and --generate-ids is not given");
+        }
+        if (options.shardKey() != null && mapping.shardKeyColumn() != null) {
+            throw ReadOptions.noEffect(
+                    file,
+                    "--shard-key",
+                    "the rows have their own keys and --drop-column " + mapping.shardKeyColumn() + " is not given");
+        }
+    }
 
-private static @Nullable String describeId(Map<String, @Nullable Object> row, ColumnMapping mapping) {
-Object id = mapping.idColumn() == null ? null : row.get(mapping.idColumn());
-String key = mapping.shardKeyColumn() == null ? "" : " of shard key " + JsonValues.tree(row.get(mapping.shardKeyColumn()));
-return id == null ? null : id + key;
-}
+    private static @Nullable String describeId(Map<String, @Nullable Object> row, ColumnMapping mapping) {
+        Object id = mapping.idColumn() == null ? null : row.get(mapping.idColumn());
+        String key = mapping.shardKeyColumn() == null
+                ? ""
+                : " of shard key " + JsonValues.tree(row.get(mapping.shardKeyColumn()));
+        return id == null ? null : id + key;
+    }
 
-private static MappingOptions withWordIds(MappingOptions given) {
+    private static MappingOptions withWordIds(MappingOptions given) {
         return given.idColumn() != null || given.generateIds()
                 ? given
                 : new MappingOptions(
-                        WordTable.WORD, false, given.vectorColumns(), given.payloadColumn(), given.droppedColumns(), given.shardKeyColumn());
+                        WordTable.WORD,
+                        false,
+                        given.vectorColumns(),
+                        given.payloadColumn(),
+                        given.droppedColumns(),
+                        given.shardKeyColumn());
     }
 
     private static List<Map<String, @Nullable Object>> sample(OpenFile file, Table table) throws IOException {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the apply thread unless noted otherwise.
  */
-public final class StagedShards  {
+public final class StagedShards {
     /** Size after which new copies get a new store, so that overlapping migrations cannot retain one indefinitely. */
     private static final long MAX_SHARED_BYTES = 32L << 20;
 
