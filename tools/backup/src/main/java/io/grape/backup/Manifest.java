@@ -44,7 +44,7 @@ record Manifest(String id, String clusterUid, boolean isOneInstant, List<Entry> 
      */
     record Range(PointId until, RowTransfer.Digest digest, int keys, List<Chunk> chunks) {
         long points() {
-            return digest.rows() - keys;
+            return (long) digest.rows() - keys;
         }
     }
 
