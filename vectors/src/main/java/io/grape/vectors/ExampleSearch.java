@@ -14,10 +14,13 @@ import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.segment.DenseVectors;
 import java.lang.foreign.Arena;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.PriorityQueue;
-import org.agrona.collections.Int2IntCounterMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.PeekableIntIterator;
 
@@ -44,6 +47,9 @@ final class ExampleSearch {
     /** The cost of a row apart from its similarities, in the units of {@link WorkMeter}. */
     private static final int ROW_COST = 256;
 
+    /** Copies are looked up once this many tied rows repeat a vector. Fewer do not justify building the index. */
+    private static final int MIN_REPEATED_ROWS = 4;
+
     private final MappedView view;
     private final Column column;
     private final DenseVectors vectors;
@@ -61,8 +67,8 @@ final class ExampleSearch {
     /** The {@code ef} smallest distinct keys of the eligible expanded rows, ascending and padded with infinity. */
     private float[] bestKeys = {};
 
-    /** Number of competitive rows with each score. */
-    private final Int2IntCounterMap rowsByKey = new Int2IntCounterMap(0);
+    /** The expanded rows that were competitive when they were collected. */
+    private final NavigableMap<Float, List<Integer>> rowsByKey = new TreeMap<>();
 
     private long visitedRows;
     private long scannedRows;
@@ -111,14 +117,14 @@ final class ExampleSearch {
             if (row == StoreView.NO_ROW) {
                 break;
             }
-            scanRow(row);
-            visited.set(row);
+            scanOnce(row);
         }
         return topK.threshold() <= -query.maxScore();
     }
 
     /** Collects the best k of the indexed rows. Returns false if they must be scanned instead. */
-    boolean traverse(GraphSearcher graph, int k, int ef) {
+    boolean traverse(GraphQuery index, int indexedRows, int k, int ef) {
+        GraphSearcher graph = index.searcher();
         double rowsPerMatch = Math.max(1, (double) view.size() / matches);
         // A scan, unlike a search, compares a row with several examples at once.
         int searches = Math.ceilDiv(query.origins().size(), Kernels.ROWS_PER_ITERATION);
@@ -130,11 +136,48 @@ final class ExampleSearch {
         boolean isComplete = seed(graph, (int) (k * rowsPerMatch), (int) (ef * rowsPerMatch)) && expand(graph, k, ef);
         // These rows have not been collected, so a scan must not skip them.
         unexpanded.forEach(candidate -> visited.clear(candidate.row()));
+        if (!isComplete || !collectTies(index.copies(), indexedRows)) {
+            return false;
+        }
         UnreachableNodes unreachable = graph.unreachable();
-        for (int i = 0; isComplete && i < unreachable.count(); i++) {
+        for (int i = 0; i < unreachable.count(); i++) {
             scanRow(unreachable.row(i));
         }
-        return isComplete;
+        return true;
+    }
+
+    /**
+     * Collects the copies of the results, because the edges may not lead to all of them. Returns false if many rows with
+     * different vectors tie, which only a scan finds.
+     */
+    private boolean collectTies(CopyIndex copies, int indexedRows) {
+        for (List<Integer> tied : rowsByKey.headMap(topK.threshold(), true).values()) {
+            if (tied.size() <= MIN_REPEATED_ROWS) {
+                continue;
+            }
+            int[] hashes = tied.stream().mapToInt(copies::hashOf).distinct().toArray();
+            if (hashes.length > 1 && tied.size() > GraphQuery.MAX_LINKED_COPIES) {
+                return false;
+            }
+            if (tied.size() - hashes.length >= MIN_REPEATED_ROWS) {
+                collectCopies(copies, hashes, indexedRows);
+            }
+        }
+        return true;
+    }
+
+    private void collectCopies(CopyIndex copies, int[] hashes, int indexedRows) {
+        int coveredRows = copies.extendTo(indexedRows, meter);
+        for (int hash : hashes) {
+            for (int row = copies.newest(hash); row != CopyIndex.END; row = copies.previous(row)) {
+                if (row < coveredRows) {
+                    scanOnce(row);
+                }
+            }
+        }
+        for (int row = coveredRows; row < indexedRows; row++) {
+            scanOnce(row);
+        }
     }
 
     private boolean isCheaperThanScan(double ef) {
@@ -158,15 +201,12 @@ final class ExampleSearch {
         return true;
     }
 
-    /**
-     * Expands the best candidates. Returns false if it runs out of them, has cost as much as a scan, or meets so many
-     * copies of a vector that the edges may not lead to all of them.
-     */
+    /** Expands the best candidates. Returns false if it runs out of them, or has cost as much as a scan. */
     private boolean expand(GraphSearcher graph, int k, int ef) {
         double width = Math.max(k, ef * INITIAL_WIDTH);
         while (!unexpanded.isEmpty() && isCheaperThanScan(visitedRows / VISITS_PER_EF)) {
             if (unexpanded.element().guideKey() > bestKeys[(int) width - 1]) {
-                return rowsByKey.maxValue() <= GraphQuery.MAX_LINKED_COPIES;
+                return true;
             }
             Candidate next = unexpanded.remove();
             // Each result that the nearest searches missed suggests that they missed more.
@@ -206,7 +246,7 @@ final class ExampleSearch {
         }
         boolean isCompetitive = key <= topK.threshold();
         if (isCompetitive) {
-            rowsByKey.incrementAndGet(Float.floatToRawIntBits(key));
+            rowsByKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(row);
             topK.offer(key, row);
         }
         return isCompetitive;
@@ -235,6 +275,12 @@ final class ExampleSearch {
     /** Returns whether a scan should list the matches. Otherwise it tests only the rows with competitive scores. */
     private boolean isSelective() {
         return matches <= view.size() / 2;
+    }
+
+    /** Scans a row, and makes later scans skip it. */
+    private void scanOnce(int row) {
+        scanRow(row);
+        visited.set(row);
     }
 
     private void scanRow(int row) {

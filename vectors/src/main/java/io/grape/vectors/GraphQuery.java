@@ -34,8 +34,8 @@ final class GraphQuery implements AutoCloseable {
     /** Rounding error of a distance derived from a float32 cosine. */
     private static final float COSINE_TOLERANCE = 1e-6f;
 
-    /** The distance that corresponds to a cosine of 0. */
-    private static final float ORTHOGONAL_DISTANCE = 2;
+    /** Euclidean distance by which rounding can separate two float32 unit vectors with the same direction. */
+    private static final float DIRECTION_TOLERANCE = 1e-6f;
 
     /** Relative difference that rounding can cause between the graph's exact distance and the collector's. */
     private static final float RELATIVE_TOLERANCE = 1e-5f;
@@ -89,6 +89,9 @@ final class GraphQuery implements AutoCloseable {
     private long scoredBefore;
     /** Number of candidates from the last graph search that have been prefetched. */
     private int prefetchedCount;
+
+    /** Position of the k-th eligible candidate, as of the last successful {@link #hasEligible}. */
+    private int kthCandidate;
 
     private long prefetchSink;
 
@@ -222,7 +225,7 @@ final class GraphQuery implements AutoCloseable {
         do {
             effectiveEf = (int) Math.min(SearchPlanner.MAX_EF, Math.ceil(ef * expansion));
             searcher.search(effectiveEf, (int) Math.min(effectiveEf, Math.ceil(k * expansion)), meter);
-            if (pointsAwayFromTheRows()) {
+            if (searcher.lacksPositiveProducts()) {
                 return false;
             }
             if (hasEligible(k, DENSITY_TOLERANCE * Math.max(k, MIN_RESCORED_ROWS) * expansion, out)) {
@@ -231,16 +234,6 @@ final class GraphQuery implements AutoCloseable {
             expansion *= WIDENING_FACTOR;
         } while (planner.isGraphCheaper(ef * expansion, scanRows, indexedRows, filter == null || filter.isExact()));
         return false;
-    }
-
-    /** Returns whether the best scores are negative. Such rows are outliers in unrelated directions, which few edges reach. */
-    @HotPath
-    private boolean pointsAwayFromTheRows() {
-        if (rows.metric() != Metric.COSINE) {
-            return searcher.lacksPositiveProducts();
-        }
-        // Tests the first quarter only, because the list of a small graph holds most rows, near or not.
-        return searcher.count() > 0 && searcher.estimate(searcher.count() / 4) > ORTHOGONAL_DISTANCE;
     }
 
     /** Runs ACORN. Returns false if the matches near the query are too sparse or too clustered to rely on it. */
@@ -254,7 +247,7 @@ final class GraphQuery implements AutoCloseable {
         float density = searcher.searchMatches(ef, k, toBits(matches), meter);
         return density * nodesPerMatch < DENSITY_TOLERANCE
                 && searcher.count() == ef
-                && !pointsAwayFromTheRows()
+                && !searcher.lacksPositiveProducts()
                 && !searcher.isUncertain()
                 && hasEligible(k, ef, out);
     }
@@ -284,6 +277,7 @@ final class GraphQuery implements AutoCloseable {
         for (int i = 0; i < searcher.count() && i < limit; i++) {
             prefetchFrom(i, k - eligible);
             if (isEligible(searcher.row(i), out) && ++eligible == k) {
+                kthCandidate = i;
                 return !searcher.droppedCopiesBefore(i);
             }
         }
@@ -298,7 +292,7 @@ final class GraphQuery implements AutoCloseable {
     @HotPath
     private SearchStrategy collectResults(int k, SearchStrategy traversal, RowCollector out) {
         int candidates = rescoreCandidates(k, out);
-        if (!endsAmongResults(k, out)) {
+        if (!endsAmongResults(k, out) || separatesNearDuplicates()) {
             if (hasManyCompetitiveCopies(candidates, out)) {
                 collectAllCopies(candidates, out);
             }
@@ -425,6 +419,22 @@ final class GraphQuery implements AutoCloseable {
         return searcher.estimate(last) <= worst + margin
                 && out.distanceTo(searcher.row(last)) <= worst
                 && (searcher.endsWithinTie() || tiesWithEarlierCandidate(last, out));
+    }
+
+    /**
+     * Returns whether the last candidate is farther than the k-th, although their cosines may round to one value. A float32
+     * cosine cannot resolve angles below about 0.001, but the graph's distance, which subtracts the vectors, can. The
+     * candidates then are the nearest rows, not an arbitrary part of a tie.
+     */
+    @HotPath
+    private boolean separatesNearDuplicates() {
+        // Float16 rows are only roughly of unit length, so their distances differ even if their scores are equal.
+        if (rows.metric() != Metric.COSINE || rows.elementBytes() == Short.BYTES || !searcher.hasExactDistances()) {
+            return false;
+        }
+        double near = Math.sqrt(searcher.estimate(kthCandidate));
+        double far = Math.sqrt(searcher.estimate(searcher.count() - 1));
+        return far - near > DIRECTION_TOLERANCE + RELATIVE_TOLERANCE * far;
     }
 
     /** A long list can also end among the results without any tie, if few of its candidates are eligible. */
@@ -582,6 +592,10 @@ final class GraphQuery implements AutoCloseable {
     /** Returns the graph in the state that {@link #begin} captured. */
     GraphSearcher searcher() {
         return searcher;
+    }
+
+    CopyIndex copies() {
+        return copies;
     }
 
     /** Returns the candidate list size of the last graph search, or 0 if the graph was not used. */

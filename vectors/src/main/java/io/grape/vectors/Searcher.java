@@ -126,7 +126,7 @@ public final class Searcher implements Hits, AutoCloseable {
             int indexedRows = graph == null ? 0 : graph.begin();
             int ef = chooseEf(k, parameters, indexedRows, 1);
             try {
-                if (graph != null && indexedRows > 0 && search.traverse(graph.searcher(), k, ef)) {
+                if (graph != null && indexedRows > 0 && search.traverse(graph, indexedRows, k, ef)) {
                     strategy = parameters.filter() == null ? SearchStrategy.GRAPH : SearchStrategy.POST_FILTER;
                     effectiveEf = ef;
                     search.scan(indexedRows);

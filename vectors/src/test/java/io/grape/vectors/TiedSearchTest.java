@@ -121,6 +121,54 @@ class TiedSearchTest {
     }
 
     @Test
+    void scaledCopiesAreRankedExactly() {
+        int dimension = 16;
+        float[] direction = TestVectors.random(random, dimension);
+        try (PointStore store = PointStore.open(
+                        PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.COSINE)), 1L << 30));
+                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                Searcher searcher = store.newSearcher()) {
+            for (int row = 0; row < ROWS / 4; row++) {
+                float scale = random.nextFloat(1, 100);
+                float[] scaled = new float[dimension];
+                for (int i = 0; i < dimension; i++) {
+                    scaled[i] = scale * direction[i];
+                }
+                store.upsert(0, row, 1, buffer(scaled), 0, TestVectors.NO_PAYLOAD, 0, 0);
+            }
+            GraphSearchTest.drain(indexer);
+            searcher.search(buffer(direction), 0, PAGE, new SearchParameters().exact(true));
+            long[] exact = IntStream.range(0, PAGE).mapToLong(searcher::idLow).toArray();
+
+            searcher.search(buffer(direction), 0, PAGE, 64);
+
+            assertThat(IntStream.range(0, PAGE).mapToLong(searcher::idLow).toArray())
+                    .isEqualTo(exact);
+        }
+    }
+
+    @Test
+    void nearDuplicatesWhoseCosinesRoundToOneValueAreNotScanned() {
+        int dimension = 4;
+        try (PointStore store = PointStore.open(
+                        PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.COSINE)), 1L << 30));
+                GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 4_096, 48, 256, 1));
+                Searcher searcher = store.newSearcher()) {
+            for (int row = 0; row < ROWS; row++) {
+                float[] vector = {1, random.nextFloat(1e-4f), random.nextFloat(1e-4f), random.nextFloat(1e-4f)};
+                store.upsert(0, row, 1, buffer(vector), 0, TestVectors.NO_PAYLOAD, 0, 0);
+            }
+            GraphSearchTest.drain(indexer);
+
+            assertThat(searcher.search(buffer(new float[] {1, 5e-5f, 5e-5f, 5e-5f}), 0, PAGE, 64))
+                    .isEqualTo(PAGE);
+            assertThat(searcher.score(PAGE - 1)).isEqualTo(searcher.score(0));
+            assertThat(searcher.strategy()).isEqualTo(SearchStrategy.GRAPH);
+            assertThat(searcher.visitedRows()).isLessThan(ROWS / 2);
+        }
+    }
+
+    @Test
     void filteredSearchWithoutTiesDoesNotLookForThem() {
         int dimension = 8;
         try (PointStore store = PointStore.open(PointStoreConfig.of(

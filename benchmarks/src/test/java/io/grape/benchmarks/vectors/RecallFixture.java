@@ -12,7 +12,6 @@ import io.grape.vectors.model.Metric;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
 import java.io.IOException;
-import java.nio.FloatBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -130,21 +129,6 @@ final class RecallFixture implements AutoCloseable {
             }
         }
         return new Result(hits / (K * queries.size()), visited / queries.size());
-    }
-
-    /** Returns whether float32 cannot tell the cosine of the last result from that of 50 or more different vectors. */
-    boolean tiesByRounding(float[] query) {
-        try (Searcher searcher = store.newSearcher()) {
-            int count = searcher.search(buffer(query), 0, 20 * K, new SearchParameters().exact(true));
-            return metric == Metric.COSINE
-                    && IntStream.range(0, count)
-                                    .filter(rank ->
-                                            Math.abs(searcher.score(rank) - searcher.score(K - 1)) <= 2 * Math.ulp(1f))
-                                    .mapToObj(rank -> FloatBuffer.wrap(points.get(searcher.idLow(rank))))
-                                    .distinct()
-                                    .count()
-                            >= 50;
-        }
     }
 
     /**

@@ -87,13 +87,7 @@ class RecallTest {
                 // These searches scan, so a low recall is not excused by that of Lucene.
                 assertThat(indexed.recall()).as("%s", mixture).isGreaterThanOrEqualTo(MIN_RECALL);
             } else {
-                // Stable pages need every row that ties with the results, which only a scan finds among distinct
-                // vectors.
-                List<float[]> rankable = queries.stream()
-                        .filter(query -> !fixture.tiesByRounding(query))
-                        .toList();
-                Result ranked = rankable.isEmpty() ? indexed : fixture.measure(rankable);
-                assertThat(ranked.visitedRows()).as("%s", mixture).isLessThan(7_000);
+                assertThat(indexed.visitedRows()).as("%s", mixture).isLessThan(7_000);
             }
             checkFilters(fixture, mixture, queries.subList(0, 40), Math.min(MIN_RECALL, indexed.recall() - 0.02));
             if (mixture.has(Trait.MOSTLY_DELETED) || mixture.has(Trait.MOSTLY_REPLACED)) {

@@ -520,6 +520,12 @@ final class BeamSearch {
         return exact ? 0 : scorer.codes().error(beam.node(position), distance);
     }
 
+    /** Returns whether the distances in the beam were computed at full precision. */
+    @HotPath
+    boolean isExact() {
+        return exact;
+    }
+
     /** Returns whether the last search ended in a remote cluster or with estimates that are too close to rank. */
     @HotPath
     boolean isUncertain() {

@@ -18,6 +18,9 @@ public final class GraphSearcher implements AutoCloseable {
     /** Maximum number of neighbors of a node. */
     public static final int MAX_NEIGHBORS = NodeLayout.MAX_DEGREE;
 
+    /** The distance that corresponds to a cosine of 0. */
+    private static final float ORTHOGONAL_DISTANCE = 2;
+
     private final VectorGraph graph;
     private final BeamSearch search;
     private final NodeScorer scorer;
@@ -153,11 +156,16 @@ public final class GraphSearcher implements AutoCloseable {
     }
 
     /**
-     * Returns whether a dot product search found too few positive products to fill its candidate list. The best rows then
-     * have small norms, and the graph, which links the rows with large norms, does not lead to them.
+     * Returns whether a dot product or cosine search found too few positive scores to rely on the graph. The best negative
+     * products have small norms, but the graph links the rows with large norms. The best negative cosines are outliers in
+     * unrelated directions, which few edges reach.
      */
     @HotPath
     public boolean lacksPositiveProducts() {
+        if (graph.rows().metric() == Metric.COSINE) {
+            // Tests the first quarter only, because the list of a small graph holds most rows, near or not.
+            return count() > 0 && estimate(count() / 4) > ORTHOGONAL_DISTANCE;
+        }
         return scorer.isInnerProduct() && count() > 0 && estimate(count() - 1) >= 0;
     }
 
@@ -177,6 +185,12 @@ public final class GraphSearcher implements AutoCloseable {
     @HotPath
     public float estimate(int i) {
         return search.beam().distance(i);
+    }
+
+    /** Returns whether the last search computed each {@link #estimate} from the vector instead of its code. */
+    @HotPath
+    public boolean hasExactDistances() {
+        return search.isExact();
     }
 
     /** Returns the standard error of {@link #estimate}, assuming that the row is within the given distance. */

@@ -200,13 +200,13 @@ class ExampleRankingTest {
     }
 
     @Test
-    void manyCopiesAreScannedForBecauseTheirEdgesMayBeCut(@TempDir Path directory) {
+    void manyCopiesAreFoundWithoutAScanAfterTheirEdgesAreCut(@TempDir Path directory) {
         try (RankedStore repaired = new RankedStore(directory, DIMENSION, Metric.COSINE)) {
-            for (int id = POINTS - 1; id >= 0; id--) {
-                repaired.put(id, word(id % 25 == 0 ? POINTS : id));
+            for (int id = 2 * POINTS - 1; id >= 0; id--) {
+                repaired.put(id, word(id % 50 == 0 ? POINTS : id));
             }
             repaired.index();
-            for (int id = 0; id < POINTS; id += 3) {
+            for (int id = 0; id < 2 * POINTS; id += 3) {
                 repaired.points.remove(0, id);
             }
             repaired.index();
@@ -214,9 +214,27 @@ class ExampleRankingTest {
             QueryRequest request = QueryRequest.discover(Vector.dense(word(POINTS)));
             StageResult.Points result = repaired.run(request.ef(EF));
             assertThat(scores(result)).isEqualTo(scores(repaired.run(request.exact(true))));
-            assertThat(result.plan().exact()).isTrue();
+            assertThat(result.plan().exact()).isFalse();
+            QueryRequest longer = request.limit(EF);
+            assertThat(scores(repaired.run(longer.ef(EF)))).isEqualTo(scores(repaired.run(longer.exact(true))));
+
             QueryRequest withoutCopies = QueryRequest.discover(Vector.dense(word(1)));
             assertThat(repaired.run(withoutCopies.ef(EF)).plan().exact()).isFalse();
+        }
+    }
+
+    @Test
+    void targetWithOnlyNegativeCosinesIsScannedFor(@TempDir Path directory) {
+        try (RankedStore positive = new RankedStore(directory, 3, Metric.COSINE)) {
+            for (int id = 0; id < POINTS; id++) {
+                positive.put(id, random.nextFloat(), random.nextFloat(), random.nextFloat());
+            }
+            positive.index();
+            QueryRequest towards = QueryRequest.discover(Vector.dense(new float[] {1, 1, 1}));
+            QueryRequest away = QueryRequest.discover(Vector.dense(new float[] {-1, -1, -1}));
+
+            assertThat(positive.run(towards.ef(EF)).plan().exact()).isFalse();
+            assertThat(positive.run(away.ef(EF)).plan().exact()).isTrue();
         }
     }
 
