@@ -9,6 +9,7 @@ import io.grape.client.collection.ScrollPage;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.internal.call.CollectionBinding;
 import io.grape.client.internal.call.CompactionCall;
+import io.grape.client.internal.call.IndexingBacklog;
 import io.grape.client.internal.call.KeyedWrites;
 import io.grape.client.internal.call.QueryCall;
 import io.grape.client.internal.call.ReadOptions;
@@ -412,6 +413,15 @@ public final class CollectionClient {
     /** Fetches the current schema, point count and indexing progress. */
     public CollectionInfo describe() {
         return binding.refresh();
+    }
+
+    /**
+     * Returns the number of vectors that the slowest replica of each group has yet to index. {@link #describe} covers only
+     * the leaders, but followers serve searches too. Replicas that fail or do not respond within five seconds are left out.
+     */
+    public long indexingBacklog() {
+        CollectionInfo leaders = describe();
+        return Math.max(leaders.unindexedVectors(), new IndexingBacklog(router, leaders).ofSlowestReplicas());
     }
 
     /** Adds a named vector, which existing points lack; see {@link #alter}. */

@@ -5,7 +5,6 @@ import io.grape.cli.recall.RecallMeter;
 import io.grape.cli.recall.RecallReport;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
-import io.grape.client.collection.CollectionInfo;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.PointCodec;
@@ -38,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "  grape collection recall words -k 100 --target 0.99 --queries queries.jsonl"
         })
 final class RecallCommand extends ClientCommand {
-    private static final int PROGRESS_INTERVAL_SECONDS = 10;
+    private static final int PROGRESS_INTERVAL_POLLS = 10;
 
     @Mixin
     private final ShardKeyOptions shardKeys = new ShardKeyOptions();
@@ -131,13 +130,14 @@ final class RecallCommand extends ClientCommand {
     }
 
     private void awaitIndexing(CollectionClient collection) throws InterruptedException {
-        for (int second = 0; second < waitSeconds; second++) {
-            CollectionInfo state = collection.describe();
-            if (RecallReport.isIndexed(state.points(), state.unindexedVectors())) {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        for (int poll = 0; deadlineNs - System.nanoTime() > 0; poll++) {
+            long backlog = collection.indexingBacklog();
+            if (RecallReport.isIndexed(collection.describe().points(), backlog)) {
                 return;
             }
-            if (second % PROGRESS_INTERVAL_SECONDS == 0) {
-                err().printf(Locale.ROOT, "Waiting for %,d vectors to be indexed%n", state.unindexedVectors());
+            if (poll % PROGRESS_INTERVAL_POLLS == 0) {
+                err().printf(Locale.ROOT, "Waiting for %,d vectors to be indexed%n", backlog);
             }
             TimeUnit.SECONDS.sleep(1);
         }

@@ -20,6 +20,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
+import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
@@ -27,6 +28,7 @@ import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -103,6 +105,33 @@ class GraphSearchSystemTest {
             assertThat(efs(points, compact)).containsExactly(110, 110);
         } finally {
             node.close();
+        }
+    }
+
+    @Test
+    void indexingBacklogIncludesTheFollowersThatRespond() {
+        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(100, 1024, 300, 20, 256))) {
+            nodes.setIndex(new IndexSettings(false, 500, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
+            nodes.startAll();
+            try (GrapeClient client = nodes.connect(Duration.ofSeconds(90))) {
+                CollectionClient points = client.on(client.createCollection("points", DIMENSION, Metric.EUCLIDEAN));
+                points.upsert(List.of(Point.of(0, vector(0))));
+                int follower = client.admin().status().groups().getLast().leaderNodeId() == 3 ? 2 : 3;
+                nodes.stop(follower);
+                assertThat(points.indexingBacklog()).isZero();
+
+                nodes.setIndex(new IndexSettings(true, 500, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
+                nodes.start(follower);
+                int[] batches = {0};
+                Wait.until("a backlog on the only node that indexes", () -> {
+                    int first = ++batches[0] * POINTS;
+                    points.upsert(IntStream.range(first, first + POINTS)
+                            .mapToObj(id -> Point.of(id, vector(id)))
+                            .toList());
+                    return points.indexingBacklog() > 0;
+                });
+                Wait.until("the graph", () -> points.indexingBacklog() == 0);
+            }
         }
     }
 

@@ -44,6 +44,7 @@ public final class RecallMeter {
      */
     public RecallReport run(List<Vector> queries, boolean sampled, List<Integer> efs, double target) {
         CollectionInfo state = collection.describe();
+        long backlog = collection.indexingBacklog();
         List<Truth> truths = queries.stream()
                 .map(query ->
                         new Truth(query, scores(collection.query(request(query).exact(true)))))
@@ -62,8 +63,7 @@ public final class RecallMeter {
                         .map(ef -> measure(truths, ef, false))
                         .toList();
         return new RecallReport(
-                new RecallReport.Setup(
-                        state.name(), state.points(), state.unindexedVectors(), truths.size(), sampled, k, target),
+                new RecallReport.Setup(state.name(), state.points(), backlog, truths.size(), sampled, k, target),
                 measure(truths, 0, true),
                 measure(truths, 0, false),
                 firstRound.stream()
