@@ -101,9 +101,6 @@ final class BackupCheck implements Runnable {
         try (BackupRepository repository = BackupRepository.open(directory.toString(), null)) {
             int chainLength = chain.acknowledged();
             BackupInfo backup = chain.during(client, () -> Backup.to(repository).run(client));
-            if (!backup.isOneInstant()) {
-                throw new GrapeException(ErrorCode.STORAGE_FULL, "the backup could not pin the groups");
-            }
             repository.prune(1, false);
             Restore.of(repository, backup.id())
                     .collection(WriteChain.COLLECTION, RESTORED_CHAIN)

@@ -380,19 +380,35 @@ class BackupTest {
     }
 
     @Test
-    void journalThatStaysFullGivesABackupThatIsMarkedAsNotOneInstant() {
+    void journalThatStaysFullGivesOneInstantIfNothingChanges() {
         fill("points", 0, 50);
-        assertThat(backUpWithFullJournal(1).isOneInstant()).isTrue();
+        BackupRepository logsNoChange = onFirstChunk(() -> client.bulk().snapshot().close());
 
-        Manifest manifest = backUpWithFullJournal(Integer.MAX_VALUE);
+        Manifest manifest = backUpWithFullJournal(logsNoChange, Integer.MAX_VALUE);
 
-        assertThat(manifest.isOneInstant()).isFalse();
+        assertThat(manifest.isOneInstant()).isTrue();
         assertRestores(manifest, "points");
     }
 
-    private Manifest backUpWithFullJournal(int rejectedHolds) {
+    @Test
+    void writeDuringTheCopyFailsTheBackupOnlyIfTheJournalStaysFull() {
+        CollectionClient points = fill("points", 0, 50);
+        // The rows end up as they were, so comparing them would not reveal these writes.
+        Runnable write = () -> {
+            points.upsert(Point.of(99, new float[16]));
+            points.update(Update.delete(Selector.ids(99)));
+        };
+
+        assertThatThrownBy(() -> backUpWithFullJournal(onFirstChunk(write), Integer.MAX_VALUE))
+                .hasMessageContaining("cannot show one instant");
+
+        assertThat(repository().listing().complete()).isEmpty();
+        assertRestores(backUpWithFullJournal(onFirstChunk(write), 1), "points");
+    }
+
+    private static Manifest backUpWithFullJournal(BackupRepository repository, int rejectedHolds) {
         AtomicInteger holds = new AtomicInteger();
-        return new BackupWriter(client, repository(), CHUNK_BYTES, BackupListener.NONE, new Retries(_ -> {}))
+        return new BackupWriter(client, repository, CHUNK_BYTES, BackupListener.NONE, new Retries(_ -> {}))
                 .create(true, BackupInfo.UNKNOWN_CLUSTER, () -> {
                     if (holds.getAndIncrement() < rejectedHolds) {
                         throw new GrapeException(ErrorCode.STORAGE_FULL, "the journal is full");

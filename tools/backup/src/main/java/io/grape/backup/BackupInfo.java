@@ -10,8 +10,8 @@ import java.util.Map;
  * @param collections the number of points by collection name
  * @param bytes size of its data, including that shared with other backups
  * @param addedBytes size of the data that this backup wrote
- * @param isOneInstant whether it shows one instant; false if the cluster was below feature version 3 or had a
- *     full journal, or if release 0.2.0 made it
+ * @param isOneInstant whether it shows one instant; false if the cluster was below feature version 3,
+ *     or if release 0.2.0 made it
  */
 public record BackupInfo(
         String id,

@@ -74,8 +74,8 @@ final class BackupWriter {
             latestCollections(repository, clusterUid)
                     .forEach(entry -> storedRanges.put(entry.definition().id(), entry.ranges()));
         }
-        Optional<List<Manifest.Entry>> pinned = snapshots == null ? Optional.empty() : copyOneInstant(snapshots);
-        Manifest manifest = new Manifest(id, clusterUid, pinned.isPresent(), pinned.orElseGet(this::copyUnpinned));
+        List<Manifest.Entry> entries = snapshots == null ? unpinnedCopy().run() : copyOneInstant(snapshots);
+        Manifest manifest = new Manifest(id, clusterUid, snapshots != null, entries);
         repository.commit(manifest);
         return manifest;
     }
@@ -120,18 +120,15 @@ final class BackupWriter {
         }
     }
 
-    /** Returns nothing if a leader's journal stays full, so that it can serve reads but cannot append a hold. */
-    private Optional<List<Manifest.Entry>> copyOneInstant(Supplier<ClusterSnapshot> snapshots) {
+    private List<Manifest.Entry> copyOneInstant(Supplier<ClusterSnapshot> snapshots) {
         try {
             // A full node transfers its leadership if another replica can take it.
-            List<Manifest.Entry> entries = retries.repeatOn(
+            return retries.repeatOn(
                     code -> code == ErrorCode.COMPACTED || code == ErrorCode.STORAGE_FULL,
                     () -> copySnapshot(snapshots));
-            return Optional.of(entries);
         } catch (GrapeException failure) {
             if (failure.code() == ErrorCode.STORAGE_FULL) {
-                LOG.warn("The backup may not show one instant, because a journal is full: {}", failure.getMessage());
-                return Optional.empty();
+                return new UnchangedCopy(client, retries).run(unpinnedCopy(), failure);
             }
             if (failure.code() != ErrorCode.COMPACTED) {
                 throw failure;
@@ -157,12 +154,11 @@ final class BackupWriter {
         }
     }
 
-    private List<Manifest.Entry> copyUnpinned() {
+    private UnpinnedCopy unpinnedCopy() {
         storedChunks = repository.chunkSizes();
         return new UnpinnedCopy(
-                        () -> withoutStaging(retries.get(client::listCollections)),
-                        collection -> copy(collection, client.bulk().rows(collection)))
-                .run();
+                () -> withoutStaging(retries.get(client::listCollections)),
+                collection -> copy(collection, client.bulk().rows(collection)));
     }
 
     private static List<CollectionInfo> withoutStaging(List<CollectionInfo> collections) {
