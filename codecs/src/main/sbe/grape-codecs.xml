@@ -1104,7 +1104,7 @@
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="pinIndex" id="3" type="int64" description="Log index of the pinned state"/>
         <field name="catalogRevision" id="4" type="int64" description="Catalog revision at that index"/>
-        <field name="isConfirmed" id="5" type="BooleanType" description="Whether the log has a RELEASE, and no change between the pin and it"/>
+        <field name="isConfirmed" id="5" type="BooleanType" description="Whether the log has no change between the pin and either a RELEASE or this RENEW"/>
         <data name="shards" id="6" type="varDataEncoding" description="Bitmap of the readable shards at that index, lowest bit first"/>
     </sbe:message>
     <sbe:message name="ExportPinnedRows" id="542" sinceVersion="5" description="An ExportRows that reads a pinned state">

@@ -1,12 +1,14 @@
 package io.grape.client;
 
 import io.grape.client.RowTransfer.GroupPage;
+import io.grape.client.admin.NodeStatus;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.call.CatalogClient;
 import io.grape.client.internal.call.GroupPin;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.ExportRange;
 import io.grape.client.internal.routing.FutureReply;
+import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
@@ -20,6 +22,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +42,10 @@ import org.agrona.DirectBuffer;
 public final class ClusterSnapshot implements AutoCloseable {
     private static final long RENEWAL_INTERVAL_S = 10;
     private static final long UNPIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Half of the time after which a hold expires. */
+    private static final long SLOW_HOLD_MS = 1000;
+
+    private static final long STATUS_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RequestRouter router;
     private final long pinId = new SecureRandom().nextLong();
@@ -78,19 +85,58 @@ public final class ClusterSnapshot implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // If renewals keep failing, the next read reports it.
     private void pin() {
-        hold(List.of(RequestRouter.METADATA_GROUP));
+        pins.putAll(awaitAll(hold(List.of(RequestRouter.METADATA_GROUP))));
         // This also shows that every group is available before any write of points has to wait.
         collections = new CatalogClient(router).listPropagated();
-        hold(RequestRouter.dataGroups(router.table()).boxed().toList());
+        Map<Integer, CompletableFuture<GroupPin>> holds =
+                hold(RequestRouter.dataGroups(router.table()).boxed().toList());
+        // Replies wait for apply, so a backlog can outlast the holds. Renewals enter the logs before they expire.
+        Map<Integer, Long> commitIndexes = areSlow(holds) ? readCommitIndexes() : Map.of();
+        Map<Integer, CompletableFuture<GroupPin>> renewed =
+                send(router, List.copyOf(commitIndexes.keySet()), PinAction.RENEW);
+        pins.putAll(awaitAll(holds));
         Map<Integer, GroupPin> released = awaitAll(send(router, groups, PinAction.RELEASE));
+        if (GroupPin.wereCommitted(pins, commitIndexes)) {
+            awaitSuccessful(renewed).forEach((groupId, pin) -> {
+                if (pin.isConfirmed()) {
+                    released.put(groupId, pin);
+                }
+            });
+        }
         omittedShards = GroupPin.verify(pins, released, router.table().shardCount());
         renewals.scheduleWithFixedDelay(
                 () -> send(router, groups, PinAction.RENEW), RENEWAL_INTERVAL_S, RENEWAL_INTERVAL_S, TimeUnit.SECONDS);
     }
 
-    private void hold(List<Integer> groupIds) {
+    private Map<Integer, CompletableFuture<GroupPin>> hold(List<Integer> groupIds) {
         groups.addAll(groupIds);
-        pins.putAll(awaitAll(send(router, groupIds, PinAction.HOLD)));
+        return send(router, groupIds, PinAction.HOLD);
+    }
+
+    private static boolean areSlow(Map<Integer, CompletableFuture<GroupPin>> holds) {
+        return CompletableFuture.allOf(holds.values().toArray(new CompletableFuture<?>[0]))
+                .handle((done, failure) -> false)
+                .completeOnTimeout(true, SLOW_HOLD_MS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** Does not wait for apply, and omits the groups that do not respond. */
+    private Map<Integer, Long> readCommitIndexes() {
+        RequestRouter sender = router.withTimeout(STATUS_TIMEOUT_NS);
+        Map<Integer, CompletableFuture<Long>> replies = new TreeMap<>();
+        for (int groupId : groups) {
+            ClientRequest request = sender.request().status(groupId).toNode(RequestSlot.LEADER);
+            replies.put(groupId, sender.call(request, ReplyDecoder::status).thenApply(NodeStatus::commitIndex));
+        }
+        return awaitSuccessful(replies);
+    }
+
+    private static <T> Map<Integer, T> awaitSuccessful(Map<Integer, CompletableFuture<T>> replies) {
+        Map<Integer, T> results = new TreeMap<>();
+        replies.forEach((groupId, reply) -> reply.handle((result, failure) -> Optional.ofNullable(result))
+                .join()
+                .ifPresent(result -> results.put(groupId, result)));
+        return results;
     }
 
     private Map<Integer, CompletableFuture<GroupPin>> send(

@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
  * @param index log index of the pinned state
  * @param catalogRevision revision of the group's catalog at that index
  * @param shards its readable shards at that index
- * @param isConfirmed whether the group was unchanged from that index until the release
+ * @param isConfirmed whether the group was unchanged from that index until a release, or until this renewal
  */
 public record GroupPin(long index, long catalogRevision, BitSet shards, boolean isConfirmed) {
     /** Decodes a {@code PinReply}. */
@@ -37,7 +37,7 @@ public record GroupPin(long index, long catalogRevision, BitSet shards, boolean 
      * it is sealed in both, so their rows are equal.
      *
      * @param held the replies to the holds by group id, including the metadata group
-     * @param released the replies to the releases, all of which were sent after the last of those arrived
+     * @param released the replies to releases or renewals, all of which were sent after every hold was committed
      * @return the groups to read, each with the shards that it must omit
      * @throws GrapeException with {@code COMPACTED} if they do not
      */
@@ -66,6 +66,17 @@ public record GroupPin(long index, long catalogRevision, BitSet shards, boolean 
             throw inconsistent("shard " + covered.nextClearBit(0) + " was migrating");
         }
         return omitted;
+    }
+
+    /**
+     * Returns whether every hold was among the entries that were known to be committed.
+     *
+     * @param held the replies to the holds by group id
+     * @param commitIndexes the commit indexes that were observed, by group id
+     */
+    public static boolean wereCommitted(Map<Integer, GroupPin> held, Map<Integer, Long> commitIndexes) {
+        return held.entrySet().stream()
+                .allMatch(pin -> pin.getValue().index() <= commitIndexes.getOrDefault(pin.getKey(), 0L));
     }
 
     private static GrapeException inconsistent(String reason) {

@@ -38,6 +38,14 @@ class GroupPinTest {
         assertThatThrownBy(() -> GroupPin.verify(altered, altered, 2)).hasMessageContaining("group 0");
     }
 
+    @Test
+    void renewalsCountOnlyIfEveryHoldWasCommittedBeforeThem() {
+        Map<Integer, GroupPin> held = with(pin(7, 9, 0b100, false));
+        assertThat(GroupPin.wereCommitted(held, Map.of(0, 1L, 1, 2L, 2, 7L))).isTrue();
+        assertThat(GroupPin.wereCommitted(held, Map.of(0, 1L, 1, 2L, 2, 6L))).isFalse();
+        assertThat(GroupPin.wereCommitted(held, Map.of(0, 1L, 2, 7L))).isFalse();
+    }
+
     private static Map<Integer, GroupPin> with(GroupPin second) {
         return Map.of(0, METADATA, 1, FIRST, 2, second);
     }

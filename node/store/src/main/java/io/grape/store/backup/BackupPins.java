@@ -84,7 +84,7 @@ public final class BackupPins {
                 pin.state.index(),
                 pinned.catalogRevision(),
                 pinned.shards(),
-                pin.isConfirmed);
+                pin.isConfirmed || (action == PinAction.RENEW && version.equals(pinned)));
     }
 
     private static GrapeException full() {

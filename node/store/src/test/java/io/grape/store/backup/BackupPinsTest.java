@@ -59,6 +59,15 @@ class BackupPinsTest {
     }
 
     @Test
+    void renewalConfirmsTheHoldOnlyUpToItself() {
+        apply(1, PinAction.HOLD);
+        assertThat(apply(1, PinAction.RENEW)).isEqualTo("0: 1 at 3");
+        group.apply(requests.delete(1, 3, 1, 7));
+        assertThat(apply(1, PinAction.RENEW)).isEqualTo("0: 0 at 3");
+        assertThat(apply(1, PinAction.RELEASE)).isEqualTo("0: 0 at 3");
+    }
+
+    @Test
     void pinsAreBoundedAndAreNotReplicatedState() {
         byte[] saved = group.machine.save();
         long hash = group.hash();
