@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
  * Tells a group's leader when to keep writes and migration steps out of the log, because a backup is pinning all groups.
  * Only the progress of a backup depends on this; {@link BackupPins} decides whether a hold was effective.
  *
- * <p>Concurrent holds share one pause and do not extend it. After a pause, holds are refused for twice its length, so no
- * client can delay writes for more than a third of the time.
+ * <p>Concurrent holds share one pause and do not extend it. After a pause, holds are refused for twice its length.
+ * A leaky bucket also limits the pauses to a tenth of the time, after a burst that covers all attempts of a backup.
  *
  * <p>Confined to the ingress thread.
  */
@@ -18,10 +18,13 @@ public final class WriteHold {
     static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int REST_FACTOR = 2;
+    private static final int SUSTAINED_REST_FACTOR = 9;
+    private static final long MAX_OWED_REST_NS = TimeUnit.MINUTES.toNanos(3);
 
     private final Set<Long> pinIds = new HashSet<>();
     private long changedNs;
     private long restNs;
+    private long owedRestNs;
 
     /** Returns whether writes must wait. */
     @HotPath
@@ -38,6 +41,7 @@ public final class WriteHold {
     /** Starts a pause, or joins the current one. */
     public void begin(long pinId, long nowNs) {
         if (!isActive()) {
+            owedRestNs -= Math.clamp(nowNs - changedNs, 0L, owedRestNs);
             changedNs = nowNs;
         }
         pinIds.add(pinId);
@@ -60,7 +64,9 @@ public final class WriteHold {
 
     private void endPause(long nowNs) {
         pinIds.clear();
-        restNs = REST_FACTOR * Math.min(nowNs - changedNs, MAX_PAUSE_NS);
+        long pauseNs = Math.clamp(nowNs - changedNs, 0L, MAX_PAUSE_NS);
+        owedRestNs += SUSTAINED_REST_FACTOR * pauseNs;
+        restNs = Math.max(REST_FACTOR * pauseNs, owedRestNs - MAX_OWED_REST_NS);
         changedNs = nowNs;
     }
 }

@@ -24,6 +24,27 @@ class WriteHoldTest {
     }
 
     @Test
+    void repeatedHoldsPauseWritesForATenthOfTheTimeAfterABurst() {
+        assertThat(countPauses(0, 18)).as("the attempts of one backup").isEqualTo(6);
+        countPauses(18, 100);
+        assertThat(countPauses(100, 1100)).isEqualTo(100);
+        assertThat(countPauses(1300, 1318)).as("after a quiet period").isEqualTo(6);
+    }
+
+    /** Holds as often as possible. Time is in units of the longest pause. */
+    private int countPauses(int from, int until) {
+        int pauses = 0;
+        for (int time = from; time < until; time++) {
+            if (hold.mayBegin(time * MAX)) {
+                hold.begin(time, time * MAX);
+                hold.expire((time + 1) * MAX);
+                pauses++;
+            }
+        }
+        return pauses;
+    }
+
+    @Test
     void abandonedHoldsExpireAndCannotBeChained() {
         hold.begin(1, 0);
         assertThat(hold.mayBegin(MAX - 1)).isTrue();
