@@ -8,6 +8,7 @@ import io.grape.shards.ShardRouter;
 import io.grape.shards.load.ShardLoad;
 import io.grape.shards.planner.UnitStats;
 import io.grape.store.digest.GroupDigests;
+import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroups;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -55,12 +57,21 @@ public record ClusterMonitor(
                 : totalCpuNs / Math.max(1, Arrays.stream(requests).sum());
         Arrays.setAll(cpuNsPerS, shard -> requests[shard] * nsPerRequest);
         for (GroupDigests group : digests.get()) {
-            for (int shard = 0; shard < shards; shard++) {
-                boolean isOwner = router.table().groupOf(shard) == group.groupId();
-                bytes[shard] = isOwner ? Math.max(bytes[shard], group.contents().bytes(shard)) : bytes[shard];
-            }
+            int[] owned = IntStream.range(0, shards)
+                    .filter(shard -> router.table().groupOf(shard) == group.groupId())
+                    .toArray();
+            fillIfUnsampled(bytes, owned, group.contents());
         }
         return new UnitStats(cpuNsPerS, bytes);
+    }
+
+    /** The last consistency check may predate the deletion of a shard key, so any sample of the group overrides it. */
+    static void fillIfUnsampled(long[] bytes, int[] shards, ShardContents lastCheck) {
+        if (Arrays.stream(shards).allMatch(shard -> bytes[shard] == 0)) {
+            for (int shard : shards) {
+                bytes[shard] = lastCheck.bytes(shard);
+            }
+        }
     }
 
     /** Returns the recently active shards in descending order of CPU time. */

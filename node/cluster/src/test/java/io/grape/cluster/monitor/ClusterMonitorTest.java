@@ -12,7 +12,9 @@ import io.grape.shards.load.ShardLoad;
 import io.grape.shards.load.ShardLoad.Rates;
 import io.grape.shards.planner.UnitStats;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.digest.ShardContents;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,15 @@ class ClusterMonitorTest {
     void reportsSignificantLoadToPlanner() {
         assertThat(stats(50 * MS).load(3)).isEqualTo(50 * MS);
         assertThat(stats(50 * MS).bytes(3)).isEqualTo(80);
+    }
+
+    @Test
+    void sizesOfTheLastConsistencyCheckDoNotOverrideASample() {
+        var lastCheck = new ShardContents(1, Map.of(), Map.of(0, 900L, 1, 900L, 2, 900L));
+        long[] bytes = {0, 80, 0};
+        ClusterMonitor.fillIfUnsampled(bytes, new int[] {0, 1}, lastCheck);
+        ClusterMonitor.fillIfUnsampled(bytes, new int[] {2}, lastCheck);
+        assertThat(bytes).containsExactly(0, 80, 900);
     }
 
     @Test
