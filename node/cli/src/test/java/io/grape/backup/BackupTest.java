@@ -7,6 +7,7 @@ import io.grape.cli.ExitCode;
 import io.grape.cli.GrapeCli;
 import io.grape.client.ChangeFeed;
 import io.grape.client.ClientConfig;
+import io.grape.client.ClusterSnapshot;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.EncodedRow;
@@ -71,6 +72,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -362,6 +364,78 @@ class BackupTest {
         assertThat(repository().latest().isOneInstant()).isTrue();
         restorer(repository(), false).restore(List.of(manifest.select("points", "copy")));
         assertThat(contents("copy")).isEqualTo(before);
+    }
+
+    @Test
+    void copyContinuesFromThePinOfANewLeader(@TempDir Path data) throws IOException {
+        List<String> endpoints =
+                Stream.generate(() -> "localhost:" + TestPorts.free()).limit(3).toList();
+        List<GrapeNode> nodes = new CopyOnWriteArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            String text = """
+                    node: {id: %d}
+                    cluster:
+                      shards: 8
+                      replicas: 3
+                      members: [{id: 1, endpoint: '%s'}, {id: 2, endpoint: '%s'}, {id: 3, endpoint: '%s'}]
+                    rebalance: {automatic: false}
+                    data: {directory: '%s'}
+                    """.formatted(id, endpoints.get(0), endpoints.get(1), endpoints.get(2), data.resolve("node" + id));
+            nodes.add(GrapeNode.launch(
+                    NodeConfigFile.load(Files.writeString(data.resolve("node.yaml"), text), Map.of())));
+        }
+        try (GrapeClient source = GrapeClient.connect(ClientConfig.builder()
+                .endpoints(endpoints)
+                .connectTimeout(TIMEOUT)
+                .requestTimeout(TIMEOUT)
+                .build())) {
+            fill(source, "first", 0, 1);
+            fill(source, "points", 0, 200);
+            Wait.until("the cluster's UID", () -> source.admin().clusterUid().isPresent());
+            BackupRepository stopsLeader = onFirstChunk(() -> {
+                AtomicInteger leader = new AtomicInteger();
+                Wait.until("a leader", () -> {
+                    leader.set(source.admin().status().groups().getLast().leaderNodeId());
+                    return leader.get() > 0;
+                });
+                nodes.remove(leader.get() - 1).close();
+                fill(source, "points", 200, 400);
+            });
+
+            assertThat(Backup.to(stopsLeader).run(source).collections())
+                    .as("a restart would include the later points")
+                    .isEqualTo(Map.of("first", 1L, "points", 200L));
+            assertThat(nodes).hasSize(2);
+        } finally {
+            nodes.forEach(GrapeNode::close);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void pinsOfCrashedBackupsExpire() {
+        try (GrapeClient crashing = GrapeClient.connect(ClientConfig.of(endpoint()))) {
+            takeEveryPin(crashing);
+            assertThatThrownBy(() -> client.bulk().snapshot()).hasMessageContaining("backups are running");
+        }
+        fill("points", 0, 50);
+
+        takeEveryPin(client).forEach(ClusterSnapshot::close);
+
+        assertRestores(backUp(), "points");
+    }
+
+    private static List<ClusterSnapshot> takeEveryPin(GrapeClient owner) {
+        List<ClusterSnapshot> snapshots = new ArrayList<>();
+        Wait.until("16 pins", () -> {
+            try {
+                snapshots.add(owner.bulk().snapshot());
+            } catch (GrapeException failure) {
+                assertThat(failure.code()).isIn(ErrorCode.SESSION_LIMIT, ErrorCode.TIMED_OUT, ErrorCode.BACK_PRESSURE);
+            }
+            return snapshots.size() == 16;
+        });
+        return snapshots;
     }
 
     @Test
@@ -717,7 +791,11 @@ class BackupTest {
     }
 
     private static CollectionClient fill(String name, int from, int to) {
-        CollectionClient collection = client.on(client.createCollection(name, 16, Metric.DOT));
+        return fill(client, name, from, to);
+    }
+
+    private static CollectionClient fill(GrapeClient target, String name, int from, int to) {
+        CollectionClient collection = target.on(target.createCollection(name, 16, Metric.DOT));
         collection.upsert(IntStream.range(from, to)
                 .mapToObj(id -> Point.of(id, Arrays.copyOf(new float[] {id, 1}, 16)))
                 .toList());
