@@ -45,7 +45,8 @@ public final class ClusterSnapshot implements AutoCloseable {
     /** Half of the time after which a hold expires. */
     private static final long SLOW_HOLD_MS = 1000;
 
-    private static final long STATUS_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** A replica whose apply thread is saturated delays its status by a quarter of a second. */
+    private static final long STATUS_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(800);
 
     private final RequestRouter router;
     private final long pinId = new SecureRandom().nextLong();
