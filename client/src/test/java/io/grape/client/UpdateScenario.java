@@ -442,6 +442,26 @@ class UpdateScenario extends ClientFixture {
         }
     }
 
+    @Test
+    void documentsThatFillAnEntryAreCompactUnlessTheyHaveTooManyValues() {
+        cluster.table = ONE_GROUP;
+        cluster.featureVersion = FeatureVersion.RELEASE_0_3;
+        cluster.maxMessageLength = MessageLimits.MAX_ENTRY_BYTES;
+        startNodes(1);
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
+            assertThat(messagesOf(client, documents(Map.of("text", "x".repeat(4_000), "page", 1))))
+                    .containsExactly(Operation.NAMED_UPSERT);
+            assertThat(messagesOf(client, documents(Map.of("tokens", Collections.nCopies(100, 1)))))
+                    .containsExactly(Operation.UPDATE);
+        }
+    }
+
+    private static Update documents(Map<String, ?> payload) {
+        return Update.upsert(LongStream.range(0, 2_000)
+                .mapToObj(id -> Point.of(id, new float[2], payload))
+                .toList());
+    }
+
     private static List<Operation> messagesOf(GrapeClient client, Update operation) {
         return UpdateWrite.of(WORDS, List.of(operation), ONE_GROUP).split(new Splitter(client.router(), true)).stream()
                 .map(part -> part.request().view().operation())

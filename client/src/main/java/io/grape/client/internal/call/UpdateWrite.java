@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The operations of one update. They stay whole if they {@linkplain #sharesOneGroup share a group} and fit a log entry.
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public record UpdateWrite(CollectionInfo collection, List<Update> operations, BitSet scope) implements Write {
     private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - Splitter.ENVELOPE_BYTES;
     private static final int MAX_COMPACT_PAYLOAD_BYTES = MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
+
+    /** As many as a part of a divided write can hold, at two bytes each. */
+    private static final int MAX_COMPACT_PAYLOAD_VALUES = MAX_COMPACT_PAYLOAD_BYTES / 2;
 
     /** A part that is not encoded yet. */
     private static final class Draft {
@@ -195,9 +199,7 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
     private Part encode(int group, Draft draft, Splitter splitter) {
         RequestRouter router = splitter.router();
         UpdateWrite contents = new UpdateWrite(collection, List.copyOf(draft.operations), draft.shards);
-        // The leader checks a compact message on its ingress thread, which a large payload would occupy for too long.
-        boolean isSmall = draft.bytes <= MAX_COMPACT_PAYLOAD_BYTES
-                || payloadBytes(draft.operations.getFirst()) <= MAX_COMPACT_PAYLOAD_BYTES;
+        boolean isSmall = draft.bytes <= MAX_COMPACT_PAYLOAD_BYTES || hasSimplePayloads(draft.operations.getFirst());
         ClientRequest request = isSmall && splitter.allowsCompactMessages() ? contents.tryCompact(router) : null;
         if (request == null || request.view().length() > router.maxEntryBytes()) {
             request = contents.toUpdate(router, draft.bytes);
@@ -205,10 +207,24 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         return new Part(request.toGroup(group), draft.shards, contents);
     }
 
-    private static long payloadBytes(Update operation) {
-        return Updates.points(operation).stream()
-                .mapToLong(point -> Payloads.size(point.payload()))
-                .sum();
+    /** The leader parses a compact message on its ingress thread, which large or intricate payloads occupy for too long. */
+    private static boolean hasSimplePayloads(Update operation) {
+        long values = 0;
+        for (Point point : Updates.points(operation)) {
+            values += countValues(point.payload());
+            if (values > MAX_COMPACT_PAYLOAD_VALUES || Payloads.size(point.payload()) > MAX_COMPACT_PAYLOAD_BYTES) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static long countValues(JsonNode value) {
+        long values = 1;
+        for (JsonNode child : value) {
+            values += countValues(child);
+        }
+        return values;
     }
 
     /** Returns the compact message with the same effect, or null if there is none. */
