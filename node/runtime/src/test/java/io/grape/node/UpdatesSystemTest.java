@@ -16,6 +16,7 @@ import io.grape.model.Point;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
 import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
@@ -117,6 +118,27 @@ class UpdatesSystemTest {
 
         assertThat(versions(interleaved, ids)).hasSize(1);
         client.dropCollection("snapshot");
+    }
+
+    @Test
+    void retrieveAndScrollOfMoreThanMaxKPointsUseOneSnapshot() {
+        CollectionClient many = client.on(client.createCollection("one-page", CollectionSchema.empty()));
+        long[] ids = LongStream.range(0, MessageLimits.MAX_K + 10).toArray();
+        many.upsert(LongStream.of(ids).mapToObj(id -> Point.of(id)).toList());
+        long last = ids.length - 1;
+        CollectionClient interleaved = many.withHeapListener(_ -> many.update(Update.increment(ids(0, last), "n", 1)));
+
+        List<Hit> retrieved = interleaved.retrieve(RetrieveRequest.of(ids));
+        List<Hit> scrolled =
+                interleaved.scroll(ScrollRequest.all().limit(ids.length)).points();
+
+        assertThat(scrolled.getFirst().version())
+                .isGreaterThan(retrieved.getFirst().version());
+        for (List<Hit> points : List.of(retrieved, scrolled)) {
+            assertThat(points).hasSize(ids.length);
+            assertThat(points.getLast().version()).isEqualTo(points.getFirst().version());
+        }
+        client.dropCollection("one-page");
     }
 
     private static List<Long> versions(CollectionClient collection, long[] ids) {

@@ -77,7 +77,7 @@ public final class Coordinator {
                 : null;
     }
 
-    /** Returns the only stage of a retrieval, or null if it has none or several. */
+    /** Returns the only stage of a retrieval, or null if it has no ids or more than a search can return. */
     public static @Nullable Stage onlyStage(RetrieveRequest request) {
         List<PointId> ids = request.ids();
         return ids.isEmpty() || ids.size() > MessageLimits.MAX_K ? null : StageRunner.lookup(ids, request);

@@ -46,9 +46,9 @@ final class StageRunner {
     Map<PointId, Hit> retrieve(RetrieveRequest request) {
         RetrieveRequest resolved = request.shardKey(new KeyResolver(transport).resolve(request.shardKey()));
         Map<PointId, Hit> found = new HashMap<>();
-        for (int first = 0; first < request.ids().size(); first += MessageLimits.MAX_K) {
+        for (int first = 0; first < request.ids().size(); first += MessageLimits.MAX_PAGE_POINTS) {
             List<PointId> ids =
-                    request.ids().subList(first, Math.min(request.ids().size(), first + MessageLimits.MAX_K));
+                    request.ids().subList(first, Math.min(request.ids().size(), first + MessageLimits.MAX_PAGE_POINTS));
             for (StageHit hit : run(lookup(ids, resolved))) {
                 found.put(hit.pointId(), hit.toHit(request.withVectors()));
             }

@@ -1,6 +1,7 @@
 package io.grape.store.stage;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.key.ShardKey;
@@ -150,7 +151,8 @@ public final class StageExecutor {
             return grouped(new GroupRanker(context, stage, vectors, reader, this::reserve), reader);
         }
         RowRanker ranker = new RowRanker(context, stage, context.searcher().select(request.filter()));
-        List<RowRanker.Entry> entries = ranker.rank(vectors, Math.min(request.limit(), isPaged ? maxK + 1 : maxK));
+        int pagePoints = context.ownsAllShards() ? MessageLimits.MAX_PAGE_POINTS : maxK;
+        List<RowRanker.Entry> entries = ranker.rank(vectors, Math.min(request.limit(), isPaged ? pagePoints + 1 : maxK));
         // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
         if (!isPaged && request.limit() > maxK && entries.size() == maxK) {
             throw new GrapeException(
@@ -162,7 +164,7 @@ public final class StageExecutor {
         long pageEnd = bytes + (context.ownsAllShards() ? SOLE_PAGE_BYTES : PAGE_BYTES);
         IdPosition next = null;
         for (RowRanker.Entry entry : entries) {
-            if (isPaged && (hits.size() == maxK || bytes >= pageEnd)) {
+            if (isPaged && (hits.size() == pagePoints || bytes >= pageEnd)) {
                 IdPosition omitted = context.positionOf(entry.row(), scratch);
                 // Otherwise another group could return the id in this page, and this group again in the next.
                 next = stage.distinctIds() ? IdPosition.first(omitted.id()) : omitted;

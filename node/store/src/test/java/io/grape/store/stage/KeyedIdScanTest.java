@@ -69,7 +69,8 @@ class KeyedIdScanTest {
     private static StageResult.Points run(Stage stage, int maxK) {
         try (StoreView view = store.newView();
                 PayloadSearcher searcher = StoreIndex.NONE.searcher(view.begin(), SCHEMA, WorkMeter.UNLIMITED)) {
-            StageContext context = new StageContext(view, SCHEMA, searcher, WorkMeter.UNLIMITED, true);
+            // Only one of several groups shortens its pages to maxK.
+            StageContext context = new StageContext(view, SCHEMA, searcher, WorkMeter.UNLIMITED, false);
             return (StageResult.Points) new StageExecutor(context, maxK, 1 << 26, _ -> {}).execute(stage);
         }
     }
