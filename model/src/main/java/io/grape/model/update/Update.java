@@ -212,7 +212,7 @@ public sealed interface Update {
          * key does not delay the group's other writes. It must be the only operation of its request.
          */
         SHRINK,
-        /** Deletes the key and all of its points. */
+        /** Deletes the key and all of its points, at the cost of a delete by filter. {@link #SHRINK} a large key first. */
         DELETE;
 
         /** Part of the meaning of committed entries, so it must not change. */

@@ -262,7 +262,7 @@ public final class ConfigKeys {
                     "limits",
                     "max-batch-points",
                     INTEGER,
-                    "Maximum points per message, except in an atomic write; clients split larger batches",
+                    "Maximum points per get or import message; clients also split bulk writes to several groups at this size",
                     config -> config.limits().maxBatchPoints()),
             new ConfigKey(
                     "limits",

@@ -8,7 +8,8 @@ import io.grape.model.schema.CollectionSchema;
  * Request and resource limits of a node. A request that exceeds a limit is rejected before it has any effect.
  *
  * @param maxMessageLength maximum request size in bytes
- * @param maxBatchPoints maximum number of points in one message, except in an atomic write; clients split larger batches
+ * @param maxBatchPoints maximum number of points in a get or import message; for upserts and deletes, only the size at
+ *     which clients split a batch that is not atomic
  * @param maxK maximum number of results per search
  * @param maxPayloadLength maximum payload size per point in bytes
  * @param maxSessions maximum number of open sessions
