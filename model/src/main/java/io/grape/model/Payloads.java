@@ -174,6 +174,15 @@ public final class Payloads {
         return bytes;
     }
 
+    /** Returns the number of scalars, objects and arrays in a value, including itself. */
+    public static long countValues(JsonNode value) {
+        long values = 1;
+        for (JsonNode child : value) {
+            values += countValues(child);
+        }
+        return values;
+    }
+
     private static long quotedSize(String text) {
         long bytes = 2;
         int index = 0;

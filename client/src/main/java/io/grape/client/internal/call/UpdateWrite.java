@@ -31,7 +31,6 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The operations of one update. They stay whole if they {@linkplain #sharesOneGroup share a group} and fit a log entry.
@@ -211,20 +210,12 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
     private static boolean hasSimplePayloads(Update operation) {
         long values = 0;
         for (Point point : Updates.points(operation)) {
-            values += countValues(point.payload());
+            values += Payloads.countValues(point.payload());
             if (values > MAX_COMPACT_PAYLOAD_VALUES || Payloads.size(point.payload()) > MAX_COMPACT_PAYLOAD_BYTES) {
                 return false;
             }
         }
         return true;
-    }
-
-    private static long countValues(JsonNode value) {
-        long values = 1;
-        for (JsonNode child : value) {
-            values += countValues(child);
-        }
-        return values;
     }
 
     /** Returns the compact message with the same effect, or null if there is none. */
