@@ -372,7 +372,8 @@ class BackupTest {
                 Stream.generate(() -> "localhost:" + TestPorts.free()).limit(3).toList();
         List<GrapeNode> nodes = new CopyOnWriteArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            String text = """
+            String text =
+                    """
                     node: {id: %d}
                     cluster:
                       shards: 8
@@ -456,7 +457,8 @@ class BackupTest {
     @Test
     void journalThatStaysFullGivesOneInstantIfNothingChanges() {
         fill("points", 0, 50);
-        BackupRepository logsNoChange = onFirstChunk(() -> client.bulk().snapshot().close());
+        BackupRepository logsNoChange =
+                onFirstChunk(() -> client.bulk().snapshot().close());
 
         Manifest manifest = backUpWithFullJournal(logsNoChange, Integer.MAX_VALUE);
 

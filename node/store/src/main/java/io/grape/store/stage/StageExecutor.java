@@ -152,7 +152,8 @@ public final class StageExecutor {
         }
         RowRanker ranker = new RowRanker(context, stage, context.searcher().select(request.filter()));
         int pagePoints = context.ownsAllShards() ? MessageLimits.MAX_PAGE_POINTS : maxK;
-        List<RowRanker.Entry> entries = ranker.rank(vectors, Math.min(request.limit(), isPaged ? pagePoints + 1 : maxK));
+        List<RowRanker.Entry> entries =
+                ranker.rank(vectors, Math.min(request.limit(), isPaged ? pagePoints + 1 : maxK));
         // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
         if (!isPaged && request.limit() > maxK && entries.size() == maxK) {
             throw new GrapeException(
