@@ -53,14 +53,8 @@ class SimulateCommandTest {
     }
 
     @Test
-    void columnDroppedAfterTheSealAbortsTheMigration() {
-        assertThat(run("--seeds", "1", "--from", "1015707")).as(out::toString).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains(" 1 migrations aborted");
-    }
-
-    @Test
     void failurePrintsMinimizedScriptAndReproductionCommand() throws IOException {
-        assertThat(run("--defect", "DISK_IGNORES_SYNC", "--seeds", "10", "--groups", "1"))
+        assertThat(run("--defect", "DISK_IGNORES_SYNC", "--from", "4", "--seeds", "10", "--groups", "1"))
                 .isEqualTo(ExitCode.CHECK_FAILED);
         String text = out.toString();
         assertThat(text)

@@ -360,6 +360,26 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     }
 
     @Test
+    void columnDroppedAfterTheSealDoesNotAbortTheMigration() {
+        start(100);
+        CollectionSchema schema = machines.get(1).catalog().byId(1).schema();
+        setSchema(8, schema.withVector("dropped", VectorSpec.multi(2, io.grape.model.schema.Metric.DOT)));
+        runUntilSealIsProposed();
+        // Only the final round can copy this change.
+        StoreView view = store(1).writerView();
+        Row changed = view.read(0, new Row()).putMulti(view.columns().getLast(), new float[1][2]);
+        store(1).put(changed);
+        shards(1).onPointChanged(1, 0, changed.idLow(), ++appliedIndexes[1]);
+        store(1).publish();
+        commit();
+        assertThat(shards(1).checkShard(SHARD)).isNotEqualTo(ErrorCode.OK);
+
+        setSchema(9, machines.get(1).catalog().byId(1).schema().withoutVector("dropped"));
+
+        assertFinishesIn(2, store(1).stateHash());
+    }
+
+    @Test
     void chunksWaitUntilTheDestinationKnowsTheirColumns() {
         start(100);
         CollectionSchema schema = machines.get(1)
