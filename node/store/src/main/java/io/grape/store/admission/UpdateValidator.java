@@ -20,7 +20,7 @@ import io.grape.model.update.WriteVectors;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
-import io.grape.store.text.AnalysisVersions;
+import io.grape.store.request.AnalysisVersions;
 import io.grape.store.text.TextAnalyzer;
 import java.util.HashMap;
 import java.util.List;

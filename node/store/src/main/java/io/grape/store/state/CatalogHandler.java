@@ -26,7 +26,7 @@ import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.request.Rejections;
-import io.grape.store.text.AnalysisVersions;
+import io.grape.store.request.AnalysisVersions;
 import java.util.List;
 import java.util.stream.Stream;
 

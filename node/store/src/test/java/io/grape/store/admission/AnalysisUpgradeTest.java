@@ -14,7 +14,7 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.update.Update;
-import io.grape.store.text.AnalysisVersions;
+import io.grape.store.request.AnalysisVersions;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,4 +1,4 @@
-package io.grape.store.text;
+package io.grape.store.request;
 
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
@@ -8,7 +8,6 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
-import io.grape.store.request.Rejections;
 import java.util.List;
 
 /** Checks, before the log, that the active feature version has the text analysis that a write needs. Stateless. */
