@@ -59,7 +59,9 @@ class SecuredClusterTest {
                 "GET (?!.*/rebalance).*|POST .*/(points|scroll|count|facet|explain|filter|(query|search|recommend|discover).*)")) {
             return Role.READ;
         }
-        return request.contains("/points") ? Role.WRITE : Role.ADMIN;
+        // Shard keys are rows, not catalog entries.
+        boolean changesKeys = request.matches(".* /collections/\\{name}/shards(/delete)?");
+        return changesKeys || request.contains("/points") ? Role.WRITE : Role.ADMIN;
     }
 
     @Test
@@ -83,7 +85,7 @@ class SecuredClusterTest {
             assertThat(status).as("%s", route).isNotIn(401, 403, 500);
             notImplemented += status == 501 ? 1 : 0;
         }
-        assertThat(notImplemented).isEqualTo(32);
+        assertThat(notImplemented).isEqualTo(29);
     }
 
     private static int status(Route route, String key) {

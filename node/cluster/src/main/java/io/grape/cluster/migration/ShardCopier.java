@@ -109,14 +109,8 @@ final class ShardCopier {
                 || isObsolete(round, destination)) {
             round = startRound(entry, source, digest, destination, toNode, STALL_TIMEOUT_NS, nowNs);
         } else if (isStalled(round, destination, nowNs)) {
-            round = startRound(
-                    entry,
-                    source,
-                    digest,
-                    destination,
-                    toNode,
-                    Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS),
-                    nowNs);
+            long stallTimeoutNs = Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS);
+            round = startRound(entry, source, digest, destination, toNode, stallTimeoutNs, nowNs);
         }
         // While a snapshot is being loaded, the rows and their digest may be older than the seal that the round ends
         // at.

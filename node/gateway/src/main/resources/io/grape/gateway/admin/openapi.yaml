@@ -310,6 +310,7 @@ components:
         eta_ms: {type: integer, format: int64, description: -1 if unknown}
         moves: {type: array, items: {$ref: '#/components/schemas/Move'}}
         summary: {type: string}
+        oversized_shards: {type: array, items: {type: integer}, description: Shards too large to balance}
     Move:
       type: object
       properties:

@@ -25,8 +25,8 @@ import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.request.Rejections;
 import io.grape.store.request.AnalysisVersions;
+import io.grape.store.request.Rejections;
 import java.util.List;
 import java.util.stream.Stream;
 
