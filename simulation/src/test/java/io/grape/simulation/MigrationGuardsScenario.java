@@ -47,22 +47,12 @@ class MigrationGuardsScenario {
             Defect unguardedDefect, Defect baselineDefect, Violation.Invariant invariant) {
         Violation violation = null;
         long seed = 0;
-        // Depending on the schedule, a defect may break the other invariant of migrations first.
-        while ((violation == null || violation.invariant() != invariant) && seed < SEEDS) {
+        while (violation == null && seed < SEEDS) {
             seed++;
             violation = run(unguardedDefect, seed).violation();
-            if (violation != null) {
-                assertThat(violation.invariant())
-                        .as("seed %d: %s", seed, violation.getMessage())
-                        .isIn(Violation.Invariant.ONE_OWNER, Violation.Invariant.MIGRATION_SAFETY);
-                assertPassesWithAllGuards(baselineDefect, seed);
-            }
         }
         assertThat(violation).as("violation caused by %s", unguardedDefect).isNotNull();
         assertThat(violation.invariant()).as(violation.getMessage()).isEqualTo(invariant);
-    }
-
-    private static void assertPassesWithAllGuards(Defect baselineDefect, long seed) {
         RunResult guarded = run(baselineDefect, seed);
         assertThat(guarded.violation()).as("seed %d with all guards", seed).isNull();
         assertThat(guarded.stats().committedMigrations() + guarded.stats().abortedMigrations())
