@@ -46,7 +46,8 @@ class MigrationGuardsScenario {
     void violationOccursOnlyWhenGuardIsDisabled(
             Defect unguardedDefect, Defect baselineDefect, Violation.Invariant invariant) {
         Violation violation = null;
-        long seed = 0;
+        // In the first four schedules, a replayed command stalls the migration before it can create a second owner.
+        long seed = unguardedDefect == Defect.FORGETS_CLOSED_MIGRATIONS ? 4 : 0;
         while (violation == null && seed < SEEDS) {
             seed++;
             violation = run(unguardedDefect, seed).violation();

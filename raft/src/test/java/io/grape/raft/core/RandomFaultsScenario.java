@@ -85,10 +85,13 @@ class RandomFaultsScenario {
 
     @Test
     void leasesAreSafeWhenEnabledByRollingRestart() {
-        assertThat(runWithMixedLeases(RaftRules.PAPER).leaseReads)
-                .as("lease reads served")
-                .isGreaterThan(SEEDS);
-        assertThatThrownBy(() -> runWithMixedLeases(InjectedBug.LEASE_ASSUMES_UNIFORM_TIMEOUTS.rules))
+        SimFaults severe = SimFaults.FALSE_ALARMS_AND_PARTITIONS;
+        for (SimFaults faults : List.of(SimFaults.FALSE_ALARMS, severe)) {
+            assertThat(runWithMixedLeases(RaftRules.PAPER, faults).leaseReads)
+                    .as("lease reads served")
+                    .isGreaterThan(SEEDS);
+        }
+        assertThatThrownBy(() -> runWithMixedLeases(InjectedBug.LEASE_ASSUMES_UNIFORM_TIMEOUTS.rules, severe))
                 .rootCause()
                 .hasMessageContaining("lease");
     }
@@ -97,9 +100,9 @@ class RandomFaultsScenario {
      * Runs with leases enabled on one node and disabled on another. Depending on the seed, the third has no leases,
      * or leases with a longer timeout.
      */
-    private static Totals runWithMixedLeases(RaftRules rules) {
+    private static Totals runWithMixedLeases(RaftRules rules, SimFaults faults) {
         RaftTiming longTimeout = new RaftTiming(200 * SimCluster.MS, 20 * SimCluster.MS, 10 * SimCluster.MS, 4, 90);
-        return runSeeds(SEEDS, SimFaults.FALSE_ALARMS, 1_500, seed -> {
+        return runSeeds(SEEDS, faults, 1_500, seed -> {
             List<RaftTiming> timings =
                     List.of(SimCluster.LEASES, SimCluster.TIMING, seed % 3 == 0 ? SimCluster.TIMING : longTimeout);
             return new SimCluster(3, 3, timings::get, seed, rules, null, false);
