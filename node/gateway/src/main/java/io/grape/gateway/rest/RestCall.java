@@ -43,6 +43,13 @@ final class RestCall {
 
     private RestCall(Call call) {
         this.call = call;
+        // A read that ignored the key would return the points of other tenants.
+        if (call.queryNames().contains("shard_key")) {
+            throw new ApiException(
+                    400,
+                    "Format error in query parameters: shard_key belongs in the body; to get a point of one key, use POST "
+                            + POINTS);
+        }
         waits = "true".equals(parameter("wait", BOOLEAN, "true or false"));
         isAtomic = "true".equals(parameter("atomic", BOOLEAN, "true or false"));
         // Raft satisfies every ordering and consistency level.
