@@ -148,8 +148,8 @@ final class Connection implements AutoCloseable {
         }
         ChannelCredentials credentials = WriteOptions.usesTls(endpoint) ? tls() : InsecureChannelCredentials.create();
         return NettyChannelBuilder.forTarget("dns:///" + endpoint.getAuthority(), credentials)
-// The list of shard keys can exceed the default of 4 MiB.
-.maxInboundMessageSize(Integer.MAX_VALUE)
+                // The list of shard keys can exceed the default of 4 MiB.
+                .maxInboundMessageSize(Integer.MAX_VALUE)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .build();

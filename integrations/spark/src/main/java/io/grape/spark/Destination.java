@@ -4,16 +4,16 @@ import com.google.common.collect.Lists;
 import io.grape.mapping.VectorField;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.qdrant.client.grpc.Collections.CollectionParams;
+import io.qdrant.client.grpc.Collections.CreateCollection;
 import io.qdrant.client.grpc.Collections.CreateShardKeyRequest;
+import io.qdrant.client.grpc.Collections.Distance;
+import io.qdrant.client.grpc.Collections.GetCollectionInfoRequest;
 import io.qdrant.client.grpc.Collections.ListShardKeysRequest;
+import io.qdrant.client.grpc.Collections.MultiVectorConfig;
 import io.qdrant.client.grpc.Collections.ShardKey;
 import io.qdrant.client.grpc.Collections.ShardKeyDescription;
 import io.qdrant.client.grpc.Collections.ShardingMethod;
-import io.qdrant.client.grpc.Collections.CollectionParams;
-import io.qdrant.client.grpc.Collections.CreateCollection;
-import io.qdrant.client.grpc.Collections.Distance;
-import io.qdrant.client.grpc.Collections.GetCollectionInfoRequest;
-import io.qdrant.client.grpc.Collections.MultiVectorConfig;
 import io.qdrant.client.grpc.Collections.SparseVectorParams;
 import io.qdrant.client.grpc.Collections.VectorParams;
 import io.qdrant.client.grpc.CollectionsGrpc;
@@ -30,7 +30,7 @@ import java.util.Objects;
 
 /** The collection that receives a write. Not thread-safe. */
 record Destination(Connection connection, WriteOptions options, List<VectorField> fields) {
-private static final int KEYS_PER_DELETE = 64;
+    private static final int KEYS_PER_DELETE = 64;
 
     /**
      * Returns whether the collection exists.
@@ -56,9 +56,12 @@ private static final int KEYS_PER_DELETE = 64;
             return false;
         }
         if ((params.getShardingMethod() == ShardingMethod.Custom) != options.hasShardKeys()) {
-throw invalid(options.hasShardKeys() ? "is sharded by point id; remove the shard key option or use another collection" : "has custom sharding; set option shard-key or shard-key-column");
-}
-Map<String, VectorParams> dense = params.getVectorsConfig().hasParams()
+            throw invalid(
+                    options.hasShardKeys()
+                            ? "is sharded by point id; remove the shard key option or use another collection"
+                            : "has custom sharding; set option shard-key or shard-key-column");
+        }
+        Map<String, VectorParams> dense = params.getVectorsConfig().hasParams()
                 ? Map.of("", params.getVectorsConfig().getParams())
                 : params.getVectorsConfig().getParamsMap().getMapMap();
         List<String> names = new ArrayList<>(dense.keySet());
@@ -86,7 +89,9 @@ Map<String, VectorParams> dense = params.getVectorsConfig().hasParams()
             return;
         }
         CreateCollection.Builder request = CreateCollection.newBuilder().setCollectionName(options.collection);
-if (options.hasShardKeys()) { request.setShardingMethod(ShardingMethod.Custom); }
+        if (options.hasShardKeys()) {
+            request.setShardingMethod(ShardingMethod.Custom);
+        }
         for (VectorField field : fields) {
             int dimension = field.kind() == VectorField.Kind.SPARSE ? 0 : commonDimension(field, points);
             if (dimension == 0) {
@@ -135,26 +140,36 @@ if (options.hasShardKeys()) { request.setShardingMethod(ShardingMethod.Custom); 
     }
 
     /** Deletes the points of option {@code shard-key}, or else all points. Shard keys remain. */
-void truncate() {
-Object key = options.shardKey();
-if (key != null) {
-createShardKey(key);
-deletePoints(List.of(shardKey(key)));
-} else if (options.hasShardKeys()) {
-var request = ListShardKeysRequest.newBuilder().setCollectionName(options.collection);
-List<ShardKey> keys = connection.call(CollectionsGrpc.getListShardKeysMethod(), request.build()).getShardKeysList().stream().map(ShardKeyDescription::getKey).toList();
-Lists.partition(keys, KEYS_PER_DELETE).forEach(this::deletePoints);
-} else { deletePoints(List.of()); }
-}
+    void truncate() {
+        Object key = options.shardKey();
+        if (key != null) {
+            createShardKey(key);
+            deletePoints(List.of(shardKey(key)));
+        } else if (options.hasShardKeys()) {
+            var request = ListShardKeysRequest.newBuilder().setCollectionName(options.collection);
+            List<ShardKey> keys =
+                    connection
+                            .call(CollectionsGrpc.getListShardKeysMethod(), request.build())
+                            .getShardKeysList()
+                            .stream()
+                            .map(ShardKeyDescription::getKey)
+                            .toList();
+            Lists.partition(keys, KEYS_PER_DELETE).forEach(this::deletePoints);
+        } else {
+            deletePoints(List.of());
+        }
+    }
 
-/** There is no retry, because an abandoned attempt could go on to delete new points. */
+    /** There is no retry, because an abandoned attempt could go on to delete new points. */
     private void deletePoints(List<ShardKey> keys) {
-var request = Points.DeletePoints.newBuilder()
+        var request = Points.DeletePoints.newBuilder()
                 .setCollectionName(options.collection)
                 .setWait(true);
         request.getPointsBuilder().setFilter(Common.Filter.getDefaultInstance());
-        if (!keys.isEmpty()) { request.getShardKeySelectorBuilder().addAllShardKeys(keys); }
-connection.callOnce(PointsGrpc.getDeleteMethod(), request.build(), options.stallTimeout);
+        if (!keys.isEmpty()) {
+            request.getShardKeySelectorBuilder().addAllShardKeys(keys);
+        }
+        connection.callOnce(PointsGrpc.getDeleteMethod(), request.build(), options.stallTimeout);
     }
 
     /** Returns once the points are committed. */
@@ -167,28 +182,38 @@ connection.callOnce(PointsGrpc.getDeleteMethod(), request.build(), options.stall
     }
 
     /** Returns once the points are committed under their shard keys, which must exist. */
-void upsert(Map<Object, List<PointStruct>> pointsByKey) {
-var request = Points.UpdateBatchPoints.newBuilder().setCollectionName(options.collection).setWait(true);
-pointsByKey.forEach((key, points) -> request.addOperationsBuilder().getUpsertBuilder().addAllPoints(points).getShardKeySelectorBuilder().addShardKeys(shardKey(key)));
-connection.call(PointsGrpc.getUpdateBatchMethod(), request.build());
-}
+    void upsert(Map<Object, List<PointStruct>> pointsByKey) {
+        var request = Points.UpdateBatchPoints.newBuilder()
+                .setCollectionName(options.collection)
+                .setWait(true);
+        pointsByKey.forEach((key, points) -> request.addOperationsBuilder()
+                .getUpsertBuilder()
+                .addAllPoints(points)
+                .getShardKeySelectorBuilder()
+                .addShardKeys(shardKey(key)));
+        connection.call(PointsGrpc.getUpdateBatchMethod(), request.build());
+    }
 
-/** Creates a shard key unless it exists. */
-void createShardKey(Object key) {
-var request = CreateShardKeyRequest.newBuilder().setCollectionName(options.collection);
-request.getRequestBuilder().setShardKey(shardKey(key));
-try { connection.call(CollectionsGrpc.getCreateShardKeyMethod(), request.build()); } catch (StatusRuntimeException failure) {
-// Qdrant's API has no status code for this case.
-if (!String.valueOf(failure.getStatus().getDescription()).contains("already exists")) { throw failure; }
-}
-}
+    /** Creates a shard key unless it exists. */
+    void createShardKey(Object key) {
+        var request = CreateShardKeyRequest.newBuilder().setCollectionName(options.collection);
+        request.getRequestBuilder().setShardKey(shardKey(key));
+        try {
+            connection.call(CollectionsGrpc.getCreateShardKeyMethod(), request.build());
+        } catch (StatusRuntimeException failure) {
+            // Qdrant's API has no status code for this case.
+            if (!String.valueOf(failure.getStatus().getDescription()).contains("already exists")) {
+                throw failure;
+            }
+        }
+    }
 
-private static ShardKey shardKey(Object key) {
-ShardKey.Builder message = ShardKey.newBuilder();
-return (key instanceof Long number ? message.setNumber(number) : message.setKeyword((String) key)).build();
-}
+    private static ShardKey shardKey(Object key) {
+        ShardKey.Builder message = ShardKey.newBuilder();
+        return (key instanceof Long number ? message.setNumber(number) : message.setKeyword((String) key)).build();
+    }
 
-private IllegalArgumentException invalid(String problem) {
+    private IllegalArgumentException invalid(String problem) {
         return new IllegalArgumentException("collection '" + options.collection + "' " + problem);
     }
 }

@@ -1,16 +1,16 @@
 package io.grape.spark;
 
-import java.util.LinkedHashMap;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Objects;
 import io.grape.mapping.MappingException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.qdrant.client.grpc.Points.PointStruct;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
@@ -33,7 +33,10 @@ final class PartitionWriter implements DataWriter<InternalRow> {
 
     /** A point with what identifies its row to the user. */
     private record Pending(
-            PointStruct point, @Nullable Object shardKey, long rowNumber, @Nullable Object rowId) {}
+            PointStruct point,
+            @Nullable Object shardKey,
+            long rowNumber,
+            @Nullable Object rowId) {}
 
     private final WriteOptions options;
     private final int partition;
@@ -41,7 +44,7 @@ final class PartitionWriter implements DataWriter<InternalRow> {
     private final Connection connection;
     private final Destination destination;
     private final List<Pending> batch = new ArrayList<>();
-private final Set<Object> existingKeys = new HashSet<>();
+    private final Set<Object> existingKeys = new HashSet<>();
     private @Nullable List<Map<String, @Nullable Object>> sample;
     private boolean collectionExists;
     private long batchBytes;
@@ -67,7 +70,7 @@ private final Set<Object> existingKeys = new HashSet<>();
         try {
             PointStruct point = PointEncoder.encode(mapping.columns(), row);
             Object key = mapping.columns().shardKey(row);
-batch.add(new Pending(point, key == null ? options.shardKey() : key, rows, rowId));
+            batch.add(new Pending(point, key == null ? options.shardKey() : key, rows, rowId));
             batchBytes += point.getSerializedSize();
         } catch (MappingException invalid) {
             reject(rows, rowId, invalid.getMessage());
@@ -98,7 +101,11 @@ batch.add(new Pending(point, key == null ? options.shardKey() : key, rows, rowId
     /** One invalid point fails a whole request, so the request is halved until that point is alone. */
     private void send(List<Pending> part) {
         try {
-            if (options.hasShardKeys()) { upsertUnderKeys(part); } else { destination.upsert(points(part)); }
+            if (options.hasShardKeys()) {
+                upsertUnderKeys(part);
+            } else {
+                destination.upsert(points(part));
+            }
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
                 throw failure;
@@ -116,19 +123,19 @@ batch.add(new Pending(point, key == null ? options.shardKey() : key, rows, rowId
     }
 
     private void upsertUnderKeys(List<Pending> part) {
-Map<Object, List<PointStruct>> byKey = new LinkedHashMap<>();
-for (Pending pending : part) {
-Object key = Objects.requireNonNull(pending.shardKey());
-if (!existingKeys.contains(key)) {
-destination.createShardKey(key);
-existingKeys.add(key);
-}
-byKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(pending.point());
-}
-destination.upsert(byKey);
-}
+        Map<Object, List<PointStruct>> byKey = new LinkedHashMap<>();
+        for (Pending pending : part) {
+            Object key = Objects.requireNonNull(pending.shardKey());
+            if (!existingKeys.contains(key)) {
+                destination.createShardKey(key);
+                existingKeys.add(key);
+            }
+            byKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(pending.point());
+        }
+        destination.upsert(byKey);
+    }
 
-private static List<PointStruct> points(List<Pending> part) {
+    private static List<PointStruct> points(List<Pending> part) {
         return part.stream().map(Pending::point).toList();
     }
 

@@ -66,7 +66,8 @@ final class TableMapping {
                         options.generateIds(),
                         List.of(),
                         options.payloadColumn(),
-                        options.droppedColumns(), options.shardKeyColumn()),
+                        options.droppedColumns(),
+                        options.shardKeyColumn()),
                 List.of());
         List<String> found;
         try {

@@ -1,8 +1,8 @@
 package io.grape.spark;
 
-import io.grape.mapping.KeyValues;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
+import io.grape.mapping.KeyValues;
 import io.grape.mapping.MappingOptions;
 import io.qdrant.client.grpc.Collections.Distance;
 import java.io.IOException;
@@ -33,7 +33,9 @@ final class WriteOptions implements Serializable {
             "generate-ids",
             "vector-column",
             "payload-column",
-            "drop-column", "shard-key", "shard-key-column",
+            "drop-column",
+            "shard-key",
+            "shard-key-column",
             "max-rejected",
             "batch",
             "stall-timeout",
@@ -72,7 +74,9 @@ final class WriteOptions implements Serializable {
         require(
                 !flag("generate-ids") || !values.containsKey("id-column"),
                 "options id-column and generate-ids exclude each other; remove one");
-require(!values.containsKey("shard-key") || !values.containsKey("shard-key-column"), "options shard-key and shard-key-column exclude each other; remove one");
+        require(
+                !values.containsKey("shard-key") || !values.containsKey("shard-key-column"),
+                "options shard-key and shard-key-column exclude each other; remove one");
     }
 
     /**
@@ -97,18 +101,22 @@ require(!values.containsKey("shard-key") || !values.containsKey("shard-key-colum
                 flag("generate-ids"),
                 list("vector-column"),
                 values.get("payload-column"),
-                list("drop-column"), values.get("shard-key-column"));
+                list("drop-column"),
+                values.get("shard-key-column"));
     }
 
-    boolean hasShardKeys() { return values.containsKey("shard-key") || values.containsKey("shard-key-column"); }
+    boolean hasShardKeys() {
+        return values.containsKey("shard-key") || values.containsKey("shard-key-column");
+    }
 
-/** Returns the shard key of all rows as {@link KeyValues} does, or null if there is no common one. */
-@Nullable Object shardKey() {
-String text = values.get("shard-key");
-return text == null ? null : KeyValues.parse(text);
-}
+    /** Returns the shard key of all rows as {@link KeyValues} does, or null if there is no common one. */
+    @Nullable
+    Object shardKey() {
+        String text = values.get("shard-key");
+        return text == null ? null : KeyValues.parse(text);
+    }
 
-/** Fails if more rows were rejected than the user allows. */
+    /** Fails if more rows were rejected than the user allows. */
     void checkRejected(long rejected, String detail) {
         require(
                 rejected <= maxRejected,

@@ -149,19 +149,27 @@ class SparkWriteTest {
     }
 
     @Test
-void writesAndOverwritesUnderShardKeys() {
-Dataset<Row> rows = select(4, "id, id % 2 tenant, array(1f, 2f) v");
-writer(rows, "tenants").option("shard-key-column", "tenant").save();
-assertThatThrownBy(writer(rows, "tenants")::save).hasMessageContaining("has custom sharding");
+    void writesAndOverwritesUnderShardKeys() {
+        Dataset<Row> rows = select(4, "id, id % 2 tenant, array(1f, 2f) v");
+        writer(rows, "tenants").option("shard-key-column", "tenant").save();
+        assertThatThrownBy(writer(rows, "tenants")::save).hasMessageContaining("has custom sharding");
 
-writer(select(1, "9 id, array(1f, 2f) v"), "tenants").mode("overwrite").option("shard-key", "1").save();
-assertThat(ids("tenants")).containsExactly(0L, 2L, 9L);
+        writer(select(1, "9 id, array(1f, 2f) v"), "tenants")
+                .mode("overwrite")
+                .option("shard-key", "1")
+                .save();
+        assertThat(ids("tenants")).containsExactly(0L, 2L, 9L);
 
-writer(rows, "tenants").mode("overwrite").option("shard-key-column", "tenant").save();
-assertThat(cluster.points("tenants").stream().map(point -> point.getShardKey().getNumber())).containsExactly(0L, 1L, 0L, 1L);
-}
+        writer(rows, "tenants")
+                .mode("overwrite")
+                .option("shard-key-column", "tenant")
+                .save();
+        assertThat(cluster.points("tenants").stream()
+                        .map(point -> point.getShardKey().getNumber()))
+                .containsExactly(0L, 1L, 0L, 1L);
+    }
 
-@Test
+    @Test
     void badRowsFailTheJobUnlessAllowed() {
         Dataset<Row> rows = select(12, """
                 nullif(id, 7) id, case id when 0 then array(1f) when 2 then array(1f, float('NaN')) when 8 then null
