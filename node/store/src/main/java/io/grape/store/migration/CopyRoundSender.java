@@ -56,7 +56,7 @@ public final class CopyRoundSender implements AutoCloseable {
     private boolean exhausted;
     private boolean finished;
     private int chunkNumber;
-    /** The least space that the unsent rows will take in the destination. */
+    /** The minimum size of the unsent rows in the destination. */
     private long storedBytes;
 
     /**

@@ -50,7 +50,7 @@ public final class InPlaceImport {
         this.group = group;
     }
 
-    /** Returns the least space that a row takes in a collection. A dense vector takes space even if it is absent. */
+    /** Returns the minimum size of a row of a collection. A dense vector takes space even if it is absent. */
     public static int minRowBytes(Collection collection) {
         int bytes = Row.HEADER_BYTES;
         for (Column column : collection.columns()) {

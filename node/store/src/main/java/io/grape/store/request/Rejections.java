@@ -129,7 +129,7 @@ public final class Rejections {
         return (float) Math.sqrt(squaredNorm);
     }
 
-    /** Rejects a read whose reply has no room for shard keys, and would list stored ids instead of the application's. */
+    /** Rejects a read whose reply cannot carry shard keys, and would list stored ids instead of the application's. */
     public static ErrorCode needsKeyedRead(RequestView request, Collection collection) {
         return request.reject(
                 ErrorCode.BAD_REQUEST,
