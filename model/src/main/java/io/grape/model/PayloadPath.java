@@ -45,7 +45,7 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
         steps = List.copyOf(steps);
         Checks.range("number of steps in a payload path", steps.size(), 1, MAX_STEPS);
         if (!(steps.get(0) instanceof Key)) {
-            throw ModelException.malformed("payload path " + steps + " must start with a key");
+            throw ModelException.malformed("a payload path must start with a key, not with an array step");
         }
     }
 

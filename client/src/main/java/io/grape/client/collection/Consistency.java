@@ -53,7 +53,8 @@ public record Consistency(Kind kind, long minPosition, List<Position> positions)
         boolean hasPosition = minPosition != 0 || !positions.isEmpty();
         if (isNegative || (kind != Kind.AT_LEAST_POSITION && hasPosition)) {
             throw new IllegalArgumentException("positions must be non-negative and require AT_LEAST_POSITION: kind="
-                    + kind + " minPosition=" + minPosition + " positions=" + positions);
+                    + kind + " minPosition=" + minPosition + " positions="
+                    + positions.stream().map(at -> at.groupId() + ":" + at.index()).toList());
         }
     }
 

@@ -154,8 +154,11 @@ public final class FilterCodec {
         return switch (kind) {
             case "has_id" -> Filter.hasId(body.list(PointCodec::id));
             case "has_vector" -> Filter.hasVector(body.string());
-            case "slice" ->
-                Filter.slice(body.get("total").count(), body.get("index").count());
+            case "slice" -> {
+                Input total = body.get("total");
+                total.require(total.count() > 0, "a positive integer");
+                yield Filter.slice(total.count(), body.get("index").count());
+            }
             case "is_empty" -> new Filter.IsEmpty(body.get("key").path());
             case "is_null" -> new Filter.IsNull(body.get("key").path(), false);
             default -> new Filter.Nested(body.get("key").path(), clauses(body.get("filter")));

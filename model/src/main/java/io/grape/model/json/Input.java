@@ -131,6 +131,16 @@ public final class Input {
         }
         return node.intValue();
     }
+    /** Returns this unsigned 64-bit integer, or 2^31-1 if it is larger. */
+    int saturatedCount() {
+        require(
+                node.isIntegralNumber()
+                        && node.bigIntegerValue().signum() >= 0
+                        && node.bigIntegerValue().bitLength() <= Long.SIZE,
+                "a non-negative integer");
+        return node.canConvertToInt() ? node.intValue() : Integer.MAX_VALUE;
+    }
+
     /** Returns this number as the nearest double. */
     public double float64() {
         require(node.isNumber(), "a number");

@@ -3,6 +3,7 @@ package io.grape.model.json;
 import io.grape.model.Bm25;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
+import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
@@ -83,6 +84,11 @@ public final class PointCodec {
                 id(in.get("id")),
                 vectors(in.get("vector", "vectors")),
                 in.get("payload").payloadOrEmpty());
+    }
+
+    /** Ignores a payload, because applications pass whole points to a vector update. */
+    static Point pointWithoutPayload(Input in) {
+        return new Point(id(in.get("id")), vectors(in.get("vector", "vectors")), Payloads.empty());
     }
 
     static PointId id(Input in) {

@@ -3,12 +3,15 @@ package io.grape.model.json;
 import io.grape.model.Checks;
 import io.grape.model.Datetimes;
 import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKeySelector;
+import io.grape.model.query.Expression;
 import io.grape.model.query.LookupFrom;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.CollectionSchema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -38,6 +41,10 @@ public final class QueryCodec {
                     tree.putObject("params").put("exact", request.exact()),
                     "hnsw_ef",
                     request.ef() == 0 ? null : request.ef());
+        }
+        Filter corpus = request.idfCorpus();
+        if (corpus != null) {
+            tree.withObjectProperty("params").putObject("idf").set("corpus", FilterCodec.encode(corpus));
         }
         LookupFrom lookup = request.lookupFrom();
         if (lookup != null) {
@@ -111,6 +118,7 @@ public final class QueryCodec {
                         Trees.object("target", PointCodec.encodeInput(discover.target()))
                                 .set("context", encodePairs(discover.context())));
             case Query.Context context -> Trees.object("context", encodePairs(context.pairs()));
+            case Query.RelevanceFeedback feedback -> Trees.object("relevance_feedback", encodeFeedback(feedback));
             case Query.OrderBy order -> Trees.object("order_by", encodeOrderBy(order));
             case Query.Rrf rrf -> {
                 ObjectNode body = Trees.object().put("k", rrf.k());
@@ -126,6 +134,11 @@ public final class QueryCodec {
                 Trees.object("formula", ExpressionCodec.encode(formula.expression()))
                         .set("defaults", Trees.object().setAll(formula.defaults()));
         };
+    }
+
+    /** Encodes a term of a score formula. */
+    public static JsonNode encodeExpression(Expression term) {
+        return ExpressionCodec.encode(term);
     }
 
     /** Encodes {@code order_by}. */
@@ -173,7 +186,7 @@ public final class QueryCodec {
     }
 
     static int limit(Input request) {
-        return request.get("limit").or(QueryRequest.DEFAULT_LIMIT, Input::count);
+        return request.get("limit").or(QueryRequest.DEFAULT_LIMIT, Input::saturatedCount);
     }
 
     static Query.OrderBy orderBy(Input in) {
@@ -190,7 +203,7 @@ public final class QueryCodec {
     }
 
     private static QueryRequest legacy(Input in, Query query) {
-        return request(in, query, List.of(), in.get("limit", "top").count());
+        return request(in, query, List.of(), in.get("limit", "top").saturatedCount());
     }
 
     private static QueryRequest request(Input in) {
@@ -199,23 +212,33 @@ public final class QueryCodec {
 
     private static QueryRequest request(Input in, Query query, List<QueryRequest> prefetch, int limit) {
         Input params = in.get("params");
-        if (params.isPresent()) {
-            params.refuse("idf", "IDF is always computed over the whole collection");
-        }
+        params.require(!params.isPresent() || params.node().isObject(), "an object");
+        int offset = Math.min(in.get("offset").or(0, Input::saturatedCount), Integer.MAX_VALUE - 1);
         return new QueryRequest(
                 query,
                 prefetch,
                 in.get("using").or(Vector.DEFAULT_NAME, Input::string),
                 FilterCodec.filter(in.get("filter")),
-                params.has("hnsw_ef") ? params.get("hnsw_ef").count() : 0,
+                params.has("hnsw_ef") ? ef(params.get("hnsw_ef")) : 0,
                 params.has("exact") && params.get("exact").bool(),
                 in.get("score_threshold").orNull(Input::float32),
-                limit,
-                in.get("offset").or(0, Input::count),
+                Math.min(limit, Integer.MAX_VALUE - offset),
+                offset,
                 withPayload(in, PayloadSelector.NONE),
                 withVectors(in),
                 in.get("lookup_from").orNull(QueryCodec::lookupFrom),
-                shardKey(in));
+                shardKey(in),
+                params.has("idf") ? idfCorpus(params.get("idf")) : null);
+    }
+
+    private static int ef(Input in) {
+        Checks.range("hnsw_ef", in.count(), 1, CollectionSchema.MAX_EF);
+        return in.count();
+    }
+
+    private static Filter idfCorpus(Input in) {
+        in.require(in.is("global") || in.has("corpus"), "\"global\" or an object with a corpus");
+        return in.is("global") ? Filter.all() : FilterCodec.filter(in.get("corpus"));
     }
 
     private static LookupFrom lookupFrom(Input in) {
@@ -229,9 +252,8 @@ public final class QueryCodec {
         if (!tagged.node().isObject() || tagged.has("indices") || tagged.has("model") || tagged.has("text")) {
             return new Query.Nearest(PointCodec.input(tagged), null);
         }
-        tagged.refuse("relevance_feedback", "use recommend or discover");
         String kind = tagged.variant(
-                "nearest", "recommend", "discover", "context", "order_by", "fusion", "rrf", "sample", "formula");
+                "nearest", "recommend", "discover", "context", "relevance_feedback", "order_by", "fusion", "rrf", "sample", "formula");
         Input in = tagged.get(kind);
         return switch (kind) {
             case "nearest" ->
@@ -239,6 +261,7 @@ public final class QueryCodec {
             case "recommend" -> recommend(in);
             case "discover" -> discover(in);
             case "context" -> new Query.Context(pairs(in));
+            case "relevance_feedback" -> feedback(in);
             case "order_by" -> orderBy(in);
             case "fusion" -> {
                 in.require(in.is("rrf") || in.is("dbsf"), "rrf or dbsf");
@@ -273,6 +296,33 @@ public final class QueryCodec {
 
     private static Query discover(Input in) {
         return new Query.Discover(PointCodec.input(in.get("target")), pairs(in.get("context")));
+    }
+
+    private static Query feedback(Input in) {
+        Input naive = in.get("strategy").get("naive");
+        return new Query.RelevanceFeedback(
+                PointCodec.input(in.get("target")),
+                in.get("feedback").list(QueryCodec::scoredExample),
+                naive.get("a").float32(),
+                naive.get("b").float32(),
+                naive.get("c").float32());
+    }
+
+    private static Query.ScoredExample scoredExample(Input in) {
+        return new Query.ScoredExample(
+                PointCodec.input(in.get("example")), in.get("score").float32());
+    }
+
+    private static JsonNode encodeFeedback(Query.RelevanceFeedback query) {
+        ObjectNode naive =
+                Trees.object().put("a", query.a()).put("b", query.b()).put("c", query.c());
+        JsonNode examples = Trees.array(
+                query.feedback(),
+                item -> Trees.object("example", PointCodec.encodeInput(item.example()))
+                        .put("score", item.score()));
+        return Trees.object("target", PointCodec.encodeInput(query.target()))
+                .set("feedback", examples)
+                .set("strategy", Trees.object("naive", naive));
     }
 
     private static List<Query.Pair> pairs(Input in) {

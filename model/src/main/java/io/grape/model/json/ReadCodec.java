@@ -82,7 +82,7 @@ public final class ReadCodec {
         return new FacetRequest(
                 in.get("key").path(),
                 FilterCodec.filter(in.get("filter")),
-                QueryCodec.limit(in),
+                in.get("limit").or(QueryRequest.DEFAULT_LIMIT, Input::count),
                 QueryCodec.shardKey(in));
     }
     /** Encodes a matrix request. */

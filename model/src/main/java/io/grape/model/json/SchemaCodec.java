@@ -44,7 +44,9 @@ public final class SchemaCodec {
     private static final List<String> VECTOR_OPTIONS =
             List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
     private static final List<String> INDEX_OPTIONS =
-            List.of("is_tenant", "is_principal", "lookup", "range", "prefix", "on_disk", "memory", "enable_hnsw");
+            List.of("is_tenant", "is_principal", "lookup", "range", "prefix", "on_disk", "memory", "enable_hnsw", PayloadIndex.EXPLICIT_DEFAULTS);
+    private static final Map<String, String> OTHER_SPELLINGS =
+            Map.of("optimizers_config", "optimizer_config", "quantization_config", "quantization");
 
     private SchemaCodec() {}
 
@@ -216,9 +218,6 @@ public final class SchemaCodec {
                 .findAny()
                 .orElseThrow(() -> distance.expected("one of Cosine, Dot, Euclid, Manhattan"))
                 .getKey();
-        if (in.get("datatype").is("turbo4")) {
-            throw ModelException.badRequest("datatype turbo4 is not supported; use float32, float16 or uint8");
-        }
         boolean multi = in.has("multivector_config");
         if (multi) {
             Input comparator = in.get("multivector_config").get("comparator");
@@ -273,7 +272,7 @@ public final class SchemaCodec {
     private static ObjectNode options(Input in, List<String> names) {
         ObjectNode options = Trees.object();
         for (String name : names) {
-            Input option = name.equals("optimizers_config") ? in.get(name, "optimizer_config") : in.get(name);
+            Input option = in.get(name, OTHER_SPELLINGS.getOrDefault(name, name));
             if (option.isPresent()) {
                 JsonNode value = Payloads.value(option.node());
                 options.set(name, value instanceof ObjectNode members ? members.removeNulls() : value);

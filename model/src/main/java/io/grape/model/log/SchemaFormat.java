@@ -67,7 +67,7 @@ final class SchemaFormat {
         boolean single = vectors.node().path("size").isNumber()
                 || vectors.node().path("distance").isString();
         Map<String, VectorSpec> dense =
-                single ? Map.of(Vector.DEFAULT_NAME, dense(vectors)) : vectors.members(SchemaFormat::dense);
+                single ? Map.of(Vector.DEFAULT_NAME, dense(vectors, featureVersion)) : vectors.members(vector -> dense(vector, featureVersion));
         List<VectorColumn> columns = new ArrayList<>();
         for (Map<String, VectorSpec> specs :
                 List.of(dense, in.get("sparse_vectors").members(SchemaFormat::sparse))) {
@@ -89,9 +89,9 @@ final class SchemaFormat {
     }
 
     /** Decodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
-    static VectorSpec decodeVector(JsonNode tree) {
+    static VectorSpec decodeVector(JsonNode tree, int featureVersion) {
         Input in = Input.of(tree);
-        return in.variant("dense", "sparse").equals("dense") ? dense(in.get("dense")) : sparse(in.get("sparse"));
+        return in.variant("dense", "sparse").equals("dense") ? dense(in.get("dense"), featureVersion) : sparse(in.get("sparse"));
     }
 
     /** Decodes {@code {field_name, field_schema}}. */
@@ -127,14 +127,14 @@ final class SchemaFormat {
         return method.is("custom") ? Sharding.BY_KEY : Sharding.BY_ID;
     }
 
-    private static VectorSpec dense(Input in) {
+    private static VectorSpec dense(Input in, int featureVersion) {
         Input distance = in.get("distance");
         Metric metric = DISTANCES.entrySet().stream()
                 .filter(entry -> distance.is(entry.getValue()))
                 .findAny()
                 .orElseThrow(() -> distance.expected("one of Cosine, Dot, Euclid, Manhattan"))
                 .getKey();
-        if (in.get("datatype").is("turbo4")) {
+        if (featureVersion < FeatureVersion.RELEASE_0_3 && in.get("datatype").is("turbo4")) {
             throw ModelException.badRequest("datatype turbo4 is not supported; use float32, float16 or uint8");
         }
         boolean multi = in.has("multivector_config");
@@ -180,11 +180,15 @@ final class SchemaFormat {
         if (!in.node().isObject()) {
             return PayloadIndex.of(in.constant(IndexType.class));
         }
+        ObjectNode options = options(in, INDEX_OPTIONS);
+        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
+            options.setAll(options(in, List.of(PayloadIndex.EXPLICIT_DEFAULTS)));
+        }
         return new PayloadIndex(
                 in.get("type").constant(IndexType.class),
                 TextFormat.analysis(in, TextAnalysis.DEFAULT, featureVersion),
                 in.get("phrase_matching").or(false, Input::bool),
-                options(in, INDEX_OPTIONS));
+                options);
     }
 
     private static ObjectNode collectionOptions(Input in) {
@@ -236,7 +240,7 @@ final class SchemaFormat {
 
     static SchemaChange change(Input in, int featureVersion) {
         return switch (in.get("change").string()) {
-            case "add_vector" -> new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node()));
+            case "add_vector" -> new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node(), featureVersion));
             case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
             case "configure_vector" ->
                 new SchemaChange.ConfigureVector(

@@ -32,6 +32,9 @@ public sealed interface Query {
                 Stream.concat(Stream.of(discover.target()), examples(discover.context()))
                         .toList();
             case Context context -> examples(context.pairs()).toList();
+            case RelevanceFeedback query ->
+                Stream.concat(Stream.of(query.target()), query.feedback().stream().map(ScoredExample::example))
+                        .toList();
             default -> List.of();
         };
     }
@@ -97,6 +100,37 @@ public sealed interface Query {
             Checks.range("number of context pairs", pairs.size(), 0, MAX_EXAMPLES);
         }
     }
+    /** An example with the relevance that a user or another model gave it; larger is more relevant. */
+    record ScoredExample(VectorInput example, float score) {
+        public ScoredExample {
+            Checks.finite("feedback score", score);
+        }
+    }
+
+    /**
+     * By {@code a sim(target)}, plus {@code c d^b (sim(better) - sim(worse))} for each pair of examples whose scores differ by
+     * {@code d > 0}. This is Qdrant's naive strategy.
+     *
+     * @param target the original query
+     * @param feedback at least one example
+     * @param a weight of the target
+     * @param b exponent of the difference between two scores; not negative
+     * @param c weight of the feedback
+     */
+    record RelevanceFeedback(VectorInput target, List<ScoredExample> feedback, float a, float b, float c)
+            implements Query {
+        public RelevanceFeedback {
+            feedback = List.copyOf(feedback);
+            Checks.range("number of feedback examples", feedback.size(), 1, MAX_EXAMPLES);
+            Checks.finite("feedback coefficient a", a);
+            Checks.finite("feedback coefficient b", b);
+            Checks.finite("feedback coefficient c", c);
+            if (b < 0) {
+                throw ModelException.invalid("feedback coefficient b is " + b + ", but must not be negative");
+            }
+        }
+    }
+
     /**
      * By a payload field that has an integer, float or datetime index. Points without a value are skipped.
      *

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param withVectors vectors to return
  * @param lookupFrom where point ids in the query are resolved; null for this collection and {@code using}
  * @param shardKey the shard keys to read; null for those of the client's view, which by default are all; only the outermost query has them
+ * @param idfCorpus the points that IDF is computed over, or null for all; if present, the vector must have IDF weighting
  */
 public record QueryRequest(
         Query query,
@@ -51,7 +52,8 @@ public record QueryRequest(
         PayloadSelector withPayload,
         VectorSelector withVectors,
         @Nullable LookupFrom lookupFrom,
-        @Nullable ShardKeySelector shardKey) {
+        @Nullable ShardKeySelector shardKey,
+        @Nullable Filter idfCorpus) {
     /** Default number of results of every kind of read. */
     public static final int DEFAULT_LIMIT = 10;
     /** Maximum nesting of prefetches. */
@@ -75,6 +77,9 @@ public record QueryRequest(
                 "fusion and formulas need at least one prefetch");
         reject(fusion && !using.isEmpty(), "fusion compares no vectors; set 'using' on the prefetches instead");
         reject(
+                idfCorpus != null && query.inputs().isEmpty(),
+                "params.idf needs a query that compares sparse vectors; set it on that query or prefetch");
+        reject(
                 scoreThreshold != null && (query instanceof Query.IdOrder || query instanceof Query.OrderBy),
                 "score_threshold needs a query that computes scores; use a filter instead");
         reject(
@@ -91,7 +96,7 @@ public record QueryRequest(
         }
     }
 
-    /** Creates a request that names no shard key. */
+    /** Creates a request that names no shard key and no IDF corpus. */
     public QueryRequest(
             Query query,
             List<QueryRequest> prefetch,
@@ -118,6 +123,7 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
+                null,
                 null);
     }
 
@@ -208,7 +214,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that ranks only the results of {@code stage}. */
@@ -230,7 +237,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that compares the named vector. */
@@ -248,7 +256,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy with its filter replaced. */
@@ -266,7 +275,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy with the given search breadth; larger values raise recall and latency. */
@@ -284,7 +294,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that is exact or approximate. */
@@ -302,7 +313,27 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
+    }
+
+    /** Returns a copy whose IDF counts only the matching points. This affects neither prefetches nor which points match. */
+    public QueryRequest idfCorpus(@Nullable Filter idfCorpus) {
+        return new QueryRequest(
+                query,
+                prefetch,
+                using,
+                filter,
+                ef,
+                exact,
+                scoreThreshold,
+                limit,
+                offset,
+                withPayload,
+                withVectors,
+                lookupFrom,
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that drops hits with a worse score. */
@@ -320,7 +351,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy with the given maximum number of hits. */
@@ -338,7 +370,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that skips the given number of hits. */
@@ -356,7 +389,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that returns the selected payload fields. */
@@ -374,7 +408,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that returns the selected vectors. */
@@ -392,7 +427,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that resolves point ids elsewhere. */
@@ -410,7 +446,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     /** Returns a copy that reads only the points of the selected shard keys. */
@@ -428,7 +465,8 @@ public record QueryRequest(
                 withPayload,
                 withVectors,
                 lookupFrom,
-                shardKey);
+                shardKey,
+                idfCorpus);
     }
 
     private static int countStages(List<QueryRequest> prefetch, int depth) {

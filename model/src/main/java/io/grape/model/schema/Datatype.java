@@ -7,5 +7,12 @@ public enum Datatype {
     /** Two bytes per component, in IEEE 754 half precision. */
     FLOAT16,
     /** One byte per component; values must be from 0 to 255, and fractions are truncated. */
-    UINT8
+    UINT8,
+    /** Qdrant's name for its four-bit format. Reported under this name, but stored as {@link #FLOAT16}. Needs feature version 3. */
+    TURBO4;
+
+    /** Returns the datatype that determines size and precision. */
+    public Datatype stored() {
+        return this == TURBO4 ? FLOAT16 : this;
+    }
 }

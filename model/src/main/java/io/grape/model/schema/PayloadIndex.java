@@ -3,6 +3,7 @@ package io.grape.model.schema;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.TextAnalysis;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -15,6 +16,9 @@ import tools.jackson.databind.node.ObjectNode;
  * @param options Qdrant tuning options, which are stored and reported but have no effect
  */
 public record PayloadIndex(IndexType type, TextAnalysis analysis, boolean phraseMatching, ObjectNode options) {
+    /** The option that lists the members that a REST or gRPC request set to their defaults, so that they can be echoed. */
+    public static final String EXPLICIT_DEFAULTS = "explicit_defaults";
+
     public PayloadIndex {
         if (type != IndexType.TEXT && (phraseMatching || !analysis.equals(TextAnalysis.DEFAULT))) {
             throw ModelException.badRequest("text options apply only to a TEXT index, not to " + type);
@@ -32,6 +36,14 @@ public record PayloadIndex(IndexType type, TextAnalysis analysis, boolean phrase
     /** Returns a copy with or without support for phrase conditions. */
     public PayloadIndex phraseMatching(boolean phraseMatching) {
         return new PayloadIndex(type, analysis, phraseMatching, options);
+    }
+
+    /** Returns a copy with the given {@link #EXPLICIT_DEFAULTS}. */
+    public PayloadIndex explicitDefaults(List<String> names) {
+        ObjectNode changed = options.deepCopy();
+        changed.remove(EXPLICIT_DEFAULTS);
+        names.forEach(name -> changed.withArrayProperty(EXPLICIT_DEFAULTS).add(name));
+        return new PayloadIndex(type, analysis, phraseMatching, changed);
     }
 
     /**

@@ -64,7 +64,7 @@ public final class WriteVectors {
             squaredError += error * error;
         }
         // Every unit vector fits float16.
-        boolean isNormalizedFirst = spec.datatype() == Datatype.FLOAT16
+        boolean isNormalizedFirst = spec.datatype().stored() == Datatype.FLOAT16
                 && spec.metric() == Metric.COSINE
                 && squaredNorm >= MIN_NORMALIZED_SQUARED_NORM;
         return isNormalizedFirst || squaredError <= MAX_RELATIVE_ERROR * MAX_RELATIVE_ERROR * squaredNorm;
@@ -91,7 +91,7 @@ public final class WriteVectors {
 
     /** Returns the stored value, or an infinity if it is out of range. */
     private static float round(float value, Datatype datatype) {
-        if (datatype == Datatype.FLOAT16) {
+        if (datatype.stored() == Datatype.FLOAT16) {
             return Float.float16ToFloat(Float.floatToFloat16(value));
         }
         return value > -1 && value < 256 ? (float) (int) value : Float.POSITIVE_INFINITY;

@@ -191,6 +191,12 @@ class CodecTest {
         query("{recommend: {positive: [1]}}", QueryRequest.recommend(List.of(ID), List.of()));
         query("{discover: {target: 1, context: {positive: 1, negative: [2]}}}", QueryRequest.discover(ID, pair));
         query("{context: [{positive: 1, negative: [2]}]}", QueryRequest.of(new Query.Context(List.of(pair))));
+        query(
+                "{relevance_feedback: {target: 1, feedback: [{example: [2], score: 3}], strategy: {naive: {a: 4, b: 5, c: 6}}}}",
+                QueryRequest.of(
+                        new Query.RelevanceFeedback(ID, List.of(new Query.ScoredExample(Vector.dense(2), 3)), 4, 5, 6)));
+        query("1, params: {idf: 'global'}", BY_ID.idfCorpus(Filter.all()));
+        query("1, params: {exact: true, idf: {corpus: {must: {has_id: [1]}}}}", BY_ID.idfCorpus(ONE).exact(true));
         query("{order_by: 'a'}", QueryRequest.of(Query.OrderBy.asc("a")));
         query("{sample: 'random'}, prefetch: {query: 1}", QueryRequest.sample().prefetch(BY_ID));
         query("{fusion: 'rrf'}, prefetch: [{query: 1}]", QueryRequest.rrf(BY_ID));
@@ -326,6 +332,22 @@ class CodecTest {
     }
 
     @Test
+    void turbo4AndExplicitDefaultsWaitForTheFeatureVersion() {
+        int older = FeatureVersion.RELEASE_0_3 - 1;
+        CollectionSchema turbo = CollectionSchema.empty()
+                .withVector("", VectorSpec.dense(1, Metric.DOT).datatype(Datatype.TURBO4));
+        SCHEMA.check("{vectors: {size: 1, distance: 'Dot', datatype: 'turbo4'}}", turbo);
+        assertThatThrownBy(() -> LogDecoder.schema(CatalogCodec.encodeSchema(turbo), older))
+                .hasMessageContaining("turbo4 is not supported");
+
+        PayloadIndex plain = PayloadIndex.of(IndexType.BOOL);
+        CollectionSchema explicit = CollectionSchema.empty().withIndex("a", plain.explicitDefaults(List.of("type")));
+        String entry = CatalogCodec.encodeSchema(explicit);
+        assertThat(LogDecoder.schema(entry, FeatureVersion.RELEASE_0_3)).isEqualTo(explicit);
+        assertThat(LogDecoder.schema(entry, older).indexes()).containsValue(plain);
+    }
+
+    @Test
     void schemaChangesKeepColumnIdsThroughTheStoredForm() {
         List<SchemaChange> changes = new ArrayList<>(List.of(
                 new SchemaChange.DropVector("w"),
@@ -386,12 +408,12 @@ class CodecTest {
     query | {query: {fusion: 'rrf'}, prefetch: {}, using: 'v'} | BAD_REQUEST | using
     query | {query: {rrf: {weights: [1, 2]}}, prefetch: {}} | BAD_REQUEST | 2 weights for 1
     query | {score_threshold: 1} | BAD_REQUEST | score_threshold
-    query | {query: {relevance_feedback: {}}} | BAD_REQUEST | relevance_feedback is not supported
-    query | {params: {idf: {corpus: {}}}} | BAD_REQUEST | params.idf is not supported
+    query | {query: {relevance_feedback: {}}} | MALFORMED_REQUEST | strategy is missing
+    query | {params: {idf: {corpus: {}}}} | BAD_REQUEST | params.idf needs a query
     query | {query: {image: 'x', model: 'clip'}} | BAD_REQUEST | "clip" is not supported
     scroll | {offset: 1, order_by: 'a'} | BAD_REQUEST | start_from
     schema | {vectors: {size: 0, distance: 'Dot'}} | VALIDATION_FAILED | from 1 to 65536
-    schema | {vectors: {size: 1, distance: 'Dot', datatype: 'turbo4'}} | BAD_REQUEST | turbo4
+    schema | {vectors: {size: 1, distance: 'Dot', datatype: 'turbo2'}} | MALFORMED_REQUEST | turbo2
     schema | {vectors: {a: {size: 1, distance: 'Dot'}}, sparse_vectors: {a: {}}} | BAD_REQUEST | twice
     schema | {sparse_vectors: {'a/b': {}}} | VALIDATION_FAILED | "a/b"
     schema | {payload_schema: {a: {type: 'text', tokenizer: 'multilingual', analysis_version: 1}}} | VALIDATION_FAILED | analysis_version

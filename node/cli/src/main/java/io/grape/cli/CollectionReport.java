@@ -73,7 +73,8 @@ final class CollectionReport {
         return lines;
     }
 
-    private static String type(PayloadIndex index) {
+    private static String type(PayloadIndex declared) {
+        PayloadIndex index = declared.explicitDefaults(List.of());
         return index.equals(PayloadIndex.of(index.type()))
                 ? index.type().name().toLowerCase(Locale.ROOT)
                 : SchemaCodec.encodeIndex(index).toString();

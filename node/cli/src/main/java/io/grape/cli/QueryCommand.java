@@ -83,7 +83,7 @@ final class QueryCommand extends PointsCommand {
     private static void checkMembers(Input stage, Stream<String> extraMembers) {
         stage.allowOnly(Stream.concat(STAGE_MEMBERS.stream(), extraMembers).toArray(String[]::new));
         if (stage.has("params")) {
-            stage.get("params").allowOnly("hnsw_ef", "exact");
+            stage.get("params").allowOnly("hnsw_ef", "exact", "idf");
         }
         stage.get("prefetch").oneOrMany(prefetch -> prefetch).forEach(prefetch -> checkMembers(prefetch, Stream.of()));
     }

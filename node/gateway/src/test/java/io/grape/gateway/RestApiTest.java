@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -16,6 +17,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 class RestApiTest {
+    private static final Pattern RECORD_TEXT = Pattern.compile("[A-Z]\\w+\\[\\w+=");
     private static final List<JsonNode> HOSTILE_VALUES =
             Trees.fromJson("""
         [null, true, 0, -1, 0.5, 1e39, 1e-50, 65537, 2147483647, 2147483648, 9223372036854775807,
@@ -87,7 +89,7 @@ class RestApiTest {
             for (int i = 0; step.body().length() > 2 && i < Integer.getInteger("grape.fuzz.rounds", 12); i++) {
                 String body = mutate(step.body(), random);
                 HttpResponse<String> response = cluster.send(step.method(), step.path(), body);
-                if (response.statusCode() >= 500 || response.statusCode() == 408) {
+                if (response.statusCode() >= 500 || response.statusCode() == 408 || RECORD_TEXT.matcher(response.body()).find()) {
                     softly.fail("seed " + seed + ": " + step.path() + " " + body + " returned " + response.body());
                 }
             }

@@ -215,6 +215,24 @@ class QuerySystemTest {
     }
 
     @Test
+    void idfCorpusRestrictsTheStatisticsButNotTheHits() {
+        double weight = 2.2 / (1 + 1.2 * (0.25 + 0.75 * 2 / 256));
+        double red = weight * Math.log(1 + 1.5 / 1.5);
+        double dog = weight * Math.log(1 + 0.5 / 2.5);
+        QueryRequest query = QueryRequest.text("red dogs").using("words");
+        assertHits(query.idfCorpus(Filter.hasId(2).or(Filter.hasId(3))), 2, red + dog, 1, red, 4, red, 3, dog);
+        assertRejected(nearest(X).idfCorpus(Filter.all()), ErrorCode.BAD_REQUEST, "idf modifier");
+    }
+
+    @Test
+    void feedbackAddsEveryPairWithDifferentScores() {
+        List<Query.ScoredExample> feedback = List.of(
+                new Query.ScoredExample(X, 1), new Query.ScoredExample(Y, 3), new Query.ScoredExample(X, 1));
+        // x + 2 * 0.5 * 2^2 * (y - x)
+        assertHits(QueryRequest.of(new Query.RelevanceFeedback(X, feedback, 1, 2, 0.5f)), 3, 12, 2, 1, 4, -7, 1, -9);
+    }
+
+    @Test
     void examplesSteerTheScores() {
         assertHits(recommend(List.of(X), List.of(Y)), 1, 6, 4, 3, 2, 1, 3, -3);
         assertHits(recommend(List.of(X), List.of(Y), Query.Strategy.SUM_SCORES), 1, 3, 4, 2, 2, 0, 3, -3);

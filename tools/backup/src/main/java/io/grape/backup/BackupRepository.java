@@ -371,9 +371,12 @@ public final class BackupRepository implements AutoCloseable {
     List<EncodedRow> read(Manifest.Range range) {
         List<EncodedRow> rows =
                 range.chunks().stream().map(this::read).reduce(Rows::applyPatch).orElse(List.of());
-        if (!RowTransfer.Digest.of(rows).equals(range.digest())) {
-            throw corrupt(range.chunks() + " have " + RowTransfer.Digest.of(rows) + ", but the manifest expects "
-                    + range.digest());
+        RowTransfer.Digest actual = RowTransfer.Digest.of(rows);
+        if (!actual.equals(range.digest())) {
+            throw corrupt("chunks " + range.chunks().stream().map(chunk -> chunk.key()).toList() + " have "
+                    + actual.rows() + " rows with checksum " + Long.toHexString(actual.sum())
+                    + ", but the manifest expects " + range.digest().rows() + " with checksum "
+                    + Long.toHexString(range.digest().sum()));
         }
         return rows;
     }

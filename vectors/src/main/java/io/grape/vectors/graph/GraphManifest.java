@@ -157,7 +157,9 @@ record GraphManifest(
                 || bytes.getLong(32) != config.seed()) {
             throw new VectorsException(
                     Reason.SHAPE_MISMATCH,
-                    "file " + path + " was written with different graph parameters, expected " + config);
+                    "file " + path + " was written with different graph parameters, expected "
+                            + config.dimension() + " dimensions, " + config.nodesPerFile() + " nodes per file, "
+                            + config.trainingRows() + " training rows and seed " + config.seed());
         }
         float[] centroid = new float[bytes.getInt(12)];
         int[] entries = new int[bytes.getInt(24)];

@@ -1,6 +1,7 @@
 package io.grape.vectors.model;
 
 import io.grape.platform.HotPath;
+import java.util.Locale;
 
 /**
  * The definition of one named vector in a store. Each row has at most one value per column.
@@ -64,5 +65,12 @@ public record Column(int id, Kind kind, int dimension, Metric metric, Datatype d
     @HotPath
     public boolean isNormalized() {
         return metric == Metric.COSINE && datatype != Datatype.UINT8;
+    }
+
+    /** Describes the column for an error message. */
+    @Override
+    public String toString() {
+        String shape = dimension == 0 ? "" : ", " + dimension + " dimensions, " + metric + ", " + datatype;
+        return ("column " + id + " (" + kind + shape + ")").toLowerCase(Locale.ROOT);
     }
 }

@@ -79,6 +79,7 @@ record CompactRead(ClientRequest request, FutureReply.Decoder<Map<Position, List
                     && vector.length == collection.dimension();
             if (fitsDefaultVector
                     && mmr == null
+                    && query.idfCorpus() == null
                     && !withVectors
                     && stage.prefetched().isEmpty()) {
                 return new CompactRead(

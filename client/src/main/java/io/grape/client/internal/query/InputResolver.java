@@ -53,11 +53,7 @@ final class InputResolver {
         if (resolver.wanted.isEmpty()) {
             return requests;
         }
-        resolver.wanted.forEach((source, ids) -> resolver.found.put(
-                source,
-                new StageRunner(source.collection())
-                        .retrieve(new RetrieveRequest(
-                                ids, PayloadSelector.NONE, VectorSelector.of(source.vector()), source.keys()))));
+        resolver.wanted.forEach((source, ids) -> resolver.found.put(source, readExamples(source, ids)));
         List<QueryRequest> resolved = new ArrayList<>();
         for (QueryRequest request : requests) {
             Set<PointId> excluded = new LinkedHashSet<>();
@@ -65,6 +61,34 @@ final class InputResolver {
             resolved.add(excluded.isEmpty() ? replaced : replaced.where(Filter.not(Filter.hasId(excluded))));
         }
         return resolved;
+    }
+
+    private static Map<PointId, Hit> readExamples(Source source, List<PointId> ids) {
+        try {
+            return retrieve(source, ids, VectorSelector.of(source.vector()));
+        } catch (GrapeException failure) {
+            if (failure.code() == ErrorCode.UNKNOWN_VECTOR) {
+                // As in Qdrant, an unknown point is reported before an unknown vector.
+                Map<PointId, Hit> existing = retrieve(source, ids, VectorSelector.NONE);
+                ids.forEach(id -> requirePoint(existing, id));
+            }
+            throw failure;
+        }
+    }
+
+    private static Map<PointId, Hit> retrieve(Source source, List<PointId> ids, VectorSelector vectors) {
+        return new StageRunner(source.collection())
+                .retrieve(new RetrieveRequest(ids, PayloadSelector.NONE, vectors, source.keys()));
+    }
+
+    private static Hit requirePoint(Map<PointId, Hit> points, PointId id) {
+        Hit point = points.get(id);
+        if (point == null) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_POINT,
+                    "No point with id " + id + " found; check the id, or pass a vector instead");
+        }
+        return point;
     }
 
     private void collect(QueryRequest request, @Nullable ShardKeySelector keys) {
@@ -95,6 +119,8 @@ final class InputResolver {
                 input -> input instanceof PointId id ? vectorOf(sourceOf(request, keys), id, keys, excluded) : input;
         UnaryOperator<Query.Pair> pairs =
                 pair -> new Query.Pair(vectors.apply(pair.positive()), vectors.apply(pair.negative()));
+        UnaryOperator<Query.ScoredExample> examples =
+                item -> new Query.ScoredExample(vectors.apply(item.example()), item.score());
         Query query = switch (request.query()) {
             case Query.Nearest nearest -> new Query.Nearest(vectors.apply(nearest.vector()), nearest.mmr());
             case Query.Recommend recommend ->
@@ -103,6 +129,9 @@ final class InputResolver {
             case Query.Discover discover ->
                 new Query.Discover(vectors.apply(discover.target()), map(discover.context(), pairs));
             case Query.Context context -> new Query.Context(map(context.pairs(), pairs));
+            case Query.RelevanceFeedback given ->
+                new Query.RelevanceFeedback(
+                        vectors.apply(given.target()), map(given.feedback(), examples), given.a(), given.b(), given.c());
             default -> request.query();
         };
         checkSize(query);
@@ -123,12 +152,7 @@ final class InputResolver {
     }
 
     private Vector vectorOf(Source source, PointId id, @Nullable ShardKeySelector keys, Set<PointId> excluded) {
-        Hit point = found.getOrDefault(source, Map.of()).get(id);
-        if (point == null) {
-            throw new GrapeException(
-                    ErrorCode.UNKNOWN_POINT,
-                    "No point with id " + id + " exists; check the id, or pass a vector instead");
-        }
+        Hit point = requirePoint(found.getOrDefault(source, Map.of()), id);
         Vector vector = point.vectors().get(source.vector());
         if (vector == null) {
             throw ModelException.badRequest("point " + id + " has no vector " + Checks.quote(source.vector())

@@ -33,11 +33,12 @@ public final class ApiException extends RuntimeException {
             return internal(failure);
         }
         String text = String.valueOf(error.getMessage());
-        // Frameworks match on "doesn't exist", "No point with id" and "already exists".
         return switch (error.code()) {
             case MALFORMED_REQUEST -> new ApiException(400, "Format error in JSON body: " + text);
             case VALIDATION_FAILED -> new ApiException(422, "Validation error in JSON body: " + text);
-            case UNKNOWN_VECTOR, DIMENSION_MISMATCH, NOT_FINITE, PAYLOAD_TOO_LARGE, PAYLOAD_CONFLICT ->
+            case UNKNOWN_VECTOR -> new ApiException(400, "Wrong input: " + ErrorPhrases.unknownVector(text));
+            case DIMENSION_MISMATCH -> new ApiException(400, "Wrong input: " + ErrorPhrases.wrongDimension(text));
+            case NOT_FINITE, PAYLOAD_TOO_LARGE, PAYLOAD_CONFLICT ->
                 new ApiException(400, "Wrong input: " + text);
             case BAD_REQUEST,
                     INVALID_K,
@@ -51,28 +52,21 @@ public final class ApiException extends RuntimeException {
                     COLLECTION_LIMIT,
                     COMPACTED,
                     INVALID_CONFIGURATION,
+                    UNSUPPORTED_VERSION,
                     NODE_NOT_EMPTY -> new ApiException(400, "Bad request: " + text);
             case AUTHENTICATION_FAILED -> new ApiException(401, text);
             case FORBIDDEN -> new ApiException(403, "Forbidden: " + text);
-            case UNKNOWN_COLLECTION ->
-                new ApiException(
-                        404,
-                        "Not found: "
-                                + text.replaceFirst(
-                                                "^collection '(.*)' does not exist; c",
-                                                "Collection `$1` doesn't exist! C")
-                                        .replace("does not exist", "doesn't exist"));
-            case UNKNOWN_POINT ->
-                new ApiException(
-                        404,
-                        "Not found: " + text.replaceFirst("point (\\S+) does not exist", "No point with id $1 found"));
+            case UNKNOWN_COLLECTION -> new ApiException(404, "Not found: " + ErrorPhrases.unknownCollection(text));
+            case UNKNOWN_POINT -> new ApiException(404, "Not found: " + ErrorPhrases.unknownPoint(text));
             // Qdrant answers 404 only if both a target and its fallback are missing.
             case UNKNOWN_SHARD_KEY ->
                 text.startsWith("Neither ")
                         ? new ApiException(404, "Not found: " + text)
                         : new ApiException(400, "Bad request: " + text);
             case TIMED_OUT -> new ApiException(408, "Timeout: " + text);
-            case COLLECTION_EXISTS -> new ApiException(409, "Wrong input: " + text);
+            case COLLECTION_EXISTS ->
+                new ApiException(
+                        ErrorPhrases.isUsedByAlias(text) ? 400 : 409, "Wrong input: " + ErrorPhrases.nameInUse(text));
             case VERSION_MISMATCH -> new ApiException(412, "Precondition failed: " + text);
             case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW ->
                 isSafeToRepeat(error) ? new ApiException(429, "Rate limiting exceeded: " + text) : unavailable(text);

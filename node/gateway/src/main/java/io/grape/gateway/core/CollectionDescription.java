@@ -46,10 +46,8 @@ final class CollectionDescription {
             ObjectNode entry = indexes.putObject(path.toString())
                     .set("data_type", Trees.scalar(index.type()))
                     .put("points", collection.indexedPoints(path.toString()));
-            ObjectNode params = SchemaCodec.encodeIndex(index);
-            // Qdrant's clients reject unknown members here.
-            params.remove(SchemaCodec.ANALYSIS_VERSION);
-            if (params.size() > 1) {
+            ObjectNode params = SchemaRequests.givenParams(index);
+            if (!params.isEmpty()) {
                 entry.set("params", params);
             }
         });

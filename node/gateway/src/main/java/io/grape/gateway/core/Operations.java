@@ -115,6 +115,6 @@ public final class Operations {
                 pointBytes += 3L * Float.BYTES * column.spec().dimension();
             }
         }
-        return points * pointBytes;
+        return Math.min(points, Integer.MAX_VALUE) * pointBytes;
     }
 }

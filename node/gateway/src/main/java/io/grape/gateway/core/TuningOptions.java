@@ -38,25 +38,21 @@ public final class TuningOptions {
                     in.members(vector -> vector).values().forEach(TuningOptions::checkMembers);
                 }
             }
-            case "params",
-                    "dense",
-                    "sparse",
-                    "index",
+            case "sparse", "index" -> {
+                checkMembers(in);
+                if (in.get("datatype").is("turbo4")) {
+                    throw ModelException.invalid(in.get("datatype")
+                            + " is turbo4, which applies only to dense vectors; use float32, float16 or uint8");
+                }
+            }
+            case "params", "dense",
                     "payload",
                     "hnsw_config",
                     "wal_config",
                     "optimizers_config",
                     "optimizer_config" -> checkMembers(in);
-            case "field_schema" -> {
-                if (in.node().isObject()) {
-                    checkMembers(in);
-                }
-            }
-            case "quantization_config" -> {
-                if (!in.node().equals(Trees.scalar("Disabled"))) {
-                    checkQuantization(in);
-                }
-            }
+            case "field_schema" -> checkIndex(in);
+            case "quantization_config", "quantization" -> checkQuantization(in);
             case "on_disk",
                     "on_disk_payload",
                     "always_ram",
@@ -98,7 +94,22 @@ public final class TuningOptions {
         }
     }
 
+    private static void checkIndex(Input in) {
+        if (!in.node().isObject()) {
+            return;
+        }
+        checkMembers(in);
+        if (in.get("type").is("integer")
+                && !in.get("lookup").or(true, Input::bool)
+                && !in.get("range").or(true, Input::bool)) {
+            throw ModelException.invalid(in + " disables both lookup and range; enable at least one");
+        }
+    }
+
     private static void checkQuantization(Input in) {
+        if (in.is("Disabled")) {
+            return;
+        }
         String method = in.variant("scalar", "product", "binary", "turbo");
         Input options = in.get(method);
         checkMembers(options);

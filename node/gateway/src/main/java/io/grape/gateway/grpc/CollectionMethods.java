@@ -1,6 +1,7 @@
 package io.grape.gateway.grpc;
 
 import io.grape.codecs.Role;
+import io.grape.gateway.core.SchemaRequests;
 import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.gateway.core.TuningOptions;
 import io.grape.model.json.SchemaCodec;
@@ -76,7 +77,7 @@ final class CollectionMethods {
         Names.checkCollection(call.collectionName());
         call.operations()
                 .client()
-                .createNewCollection(call.collectionName(), SchemaCodec.decode(TuningOptions.check(call.body())));
+                .createNewCollection(call.collectionName(), SchemaRequests.collection(call.body()));
         call.result(true);
     }
 

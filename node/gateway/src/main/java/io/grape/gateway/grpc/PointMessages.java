@@ -162,6 +162,30 @@ final class PointMessages {
             }
             case Vector.Text _ -> throw new IllegalArgumentException("text is stored as a sparse vector");
         }
+        addDeprecatedFields(vector, output);
         return output.build();
+    }
+
+    @SuppressWarnings("deprecation") // Python clients 1.9 to 1.12 read only these fields.
+    private static void addDeprecatedFields(Vector vector, Points.VectorOutput.Builder output) {
+        if (vector instanceof Vector.Sparse sparse) {
+            // Even empty indices must be present, because they mark the vector as sparse.
+            Points.SparseIndices.Builder indices = Points.SparseIndices.newBuilder();
+            for (int i = 0; i < sparse.indices().length; i++) {
+                indices.addData(sparse.indices()[i]);
+                output.addData(sparse.values()[i]);
+            }
+            output.setIndices(indices);
+            return;
+        }
+        float[][] rows = vector instanceof Vector.Multi multi ? multi.rows() : new float[][] {((Vector.Dense) vector).values()};
+        for (float[] row : rows) {
+            for (float component : row) {
+                output.addData(component);
+            }
+        }
+        if (vector instanceof Vector.Multi) {
+            output.setVectorsCount(rows.length);
+        }
     }
 }

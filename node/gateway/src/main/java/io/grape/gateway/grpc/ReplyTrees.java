@@ -8,6 +8,7 @@ import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts a REST result to the equivalent message; for collection and cluster descriptions.
@@ -34,6 +35,8 @@ final class ReplyTrees {
         return switch (type.getName()) {
             case "VectorsConfig" -> Trees.object(tree.path("size").isNumber() ? "params" : "params_map", tree);
             case "PayloadIndexParams" -> Trees.object(tree.path("type").asString() + "_index_params", tree);
+            // Protobuf has no way to omit the tokenizer.
+            case "TextIndexParams" -> Trees.object().put("tokenizer", "word").setAll((ObjectNode) tree);
             case "StemmingAlgorithm" -> Trees.object(tree.path("type").asString(), tree);
             case "OptimizerStatus" -> Trees.object().put("ok", tree.isString()).set("error", tree.path("error"));
             default -> tree;

@@ -96,6 +96,7 @@ public final class RequestTrees {
             case "ShardKeySelector" -> shardKeySelector(object(message));
             // Protobuf cannot tell an empty placement, which is invalid, from none.
             case "CreateShardKey" -> object(message).removeIf(member -> member.isArray() && member.isEmpty());
+            case "IdfParams" -> message.has(message.field("corpus")) ? object(message) : Trees.scalar("global");
             case "KeywordPrefixParams" -> Trees.scalar(true);
             case "Disabled" -> Trees.scalar("Disabled");
             default -> unionOrObject(message);

@@ -103,13 +103,13 @@ final class RpcCall {
     /** Returns the {@link #collection()} once there is heap for a result of the given size. */
     CollectionClient collection(long points, PayloadSelector payload, VectorSelector vectors) {
         CollectionClient collection = collection();
-        permit.get().grow(Operations.resultBytes(collection, Math.min(points, Integer.MAX_VALUE), payload, vectors));
+        permit.get().grow(Operations.resultBytes(collection, points, payload, vectors));
         return collection;
     }
 
-    /** A result is held twice, because unlike REST, gRPC cannot stream the response while encoding it. */
+    /** Unlike REST, gRPC cannot stream the response while encoding it, and it has every vector in two encodings. */
     private void chargeResult(long heapBytes) {
-        permit.get().charge(2 * heapBytes);
+        permit.get().charge(5 * heapBytes / 2);
     }
 
     /** Sets the field {@code result} of the response to a scalar, a message or a list of messages. */

@@ -2,9 +2,8 @@ package io.grape.gateway.grpc;
 
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Operations;
-import io.grape.gateway.core.TuningOptions;
+import io.grape.gateway.core.SchemaRequests;
 import io.grape.model.json.Input;
-import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateRequests;
 import io.grape.model.schema.IndexType;
@@ -39,9 +38,7 @@ final class WriteMethods {
                                 call.get("field_name").path())),
                 alter(
                         PointsGrpc.getCreateVectorNameMethod(),
-                        call -> new SchemaChange.AddVector(
-                                call.get("vector_name").string(),
-                                SchemaCodec.decodeVector(TuningOptions.check(call.body())))),
+                        call -> SchemaRequests.addVector(call.get("vector_name").string(), call.body())),
                 alter(
                         PointsGrpc.getDeleteVectorNameMethod(),
                         call -> new SchemaChange.DropVector(
@@ -69,7 +66,7 @@ final class WriteMethods {
     }
 
     private static SchemaChange createIndex(RpcCall call) {
-        SchemaChange.CreateIndex change = SchemaCodec.decodeCreateIndex(TuningOptions.check(call.body()));
+        SchemaChange.CreateIndex change = SchemaRequests.createIndex(call.body());
         Input type = call.get("field_type");
         if (type.isPresent() && type.constant(IndexType.class) != change.index().type()) {
             throw type.expected(Trees.scalar(change.index().type()) + ", like field_index_params");

@@ -6,6 +6,7 @@ import static io.grape.gateway.rest.RestCall.route;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.SchemaRequests;
 import io.grape.gateway.core.ShardKeyOperations;
 import io.grape.gateway.core.TuningOptions;
 import io.grape.gateway.http.Route;
@@ -55,7 +56,7 @@ final class CollectionRoutes {
                 route("GET", COLLECTION + "/shards", Role.READ, call -> ShardKeyOperations.list(call.collection())),
                 route("PUT", COLLECTION + "/shards", Role.WRITE, CollectionRoutes::createShardKey),
                 route("POST", COLLECTION + "/shards/delete", Role.WRITE, CollectionRoutes::deleteShardKey),
-                alter("PUT", "/index", call -> SchemaCodec.decodeCreateIndex(TuningOptions.check(call.body()))),
+                alter("PUT", "/index", call -> SchemaRequests.createIndex(call.body())),
                 alter(
                         "DELETE",
                         "/index/{field}",
@@ -84,7 +85,7 @@ final class CollectionRoutes {
     }
 
     private static JsonNode create(RestCall call) {
-        call.client().createNewCollection(call.name(), SchemaCodec.decode(TuningOptions.check(call.body())));
+        call.client().createNewCollection(call.name(), SchemaRequests.collection(call.body()));
         return Trees.scalar(true);
     }
 

@@ -39,7 +39,7 @@ public final class RestRoutes {
                                         .put("version", Backend.QDRANT_VERSION)
                                         .put("grape_version", host.version()))),
                 probe(host, "/healthz", "/livez", "healthz check passed"),
-                probe(host, "/livez", "/livez", "livez check passed"),
+                probe(host, "/livez", "/livez", "healthz check passed"),
                 probe(host, "/readyz", "/readyz", "all shards are ready"),
                 probe(host, "/startupz", "/startupz", "startupz check passed"),
                 page(host, "/metrics"),

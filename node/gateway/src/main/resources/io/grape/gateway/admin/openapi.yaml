@@ -339,7 +339,7 @@ components:
         kind: {type: string, enum: [dense, sparse, multi]}
         dimension: {type: integer}
         metric: {type: string, enum: [cosine, dot, euclidean, manhattan]}
-        datatype: {type: string, enum: [float32, float16, uint8]}
+        datatype: {type: string, enum: [float32, float16, uint8, turbo4]}
     Index:
       type: object
       properties:

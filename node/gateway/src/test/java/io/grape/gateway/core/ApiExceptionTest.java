@@ -16,6 +16,12 @@ class ApiExceptionTest {
     }
 
     @Test
+    void phraseAppearsEvenIfTheExplanationHasNoName() {
+        assertThat(ApiException.of(new GrapeException(ErrorCode.UNKNOWN_COLLECTION, "no collection has id 7")))
+                .hasMessage("Not found: Collection doesn't exist: no collection has id 7");
+    }
+
+    @Test
     void lostDriverIsTransient() {
         assertThat(ApiException.of(new GrapeException(ErrorCode.IO_FAILURE, "lost"))
                         .status())

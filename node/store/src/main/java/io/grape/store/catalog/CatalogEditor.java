@@ -228,7 +228,8 @@ public final class CatalogEditor {
     }
 
     private static boolean satisfies(@Nullable PayloadIndex actual, PayloadIndex requested) {
-        return requested.replacing(actual).equals(actual);
+        return actual != null
+                && requested.replacing(actual).explicitDefaults(List.of()).equals(actual.explicitDefaults(List.of()));
     }
 
     private static String describe(CollectionSchema schema) {

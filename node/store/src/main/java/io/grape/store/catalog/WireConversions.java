@@ -34,7 +34,7 @@ public final class WireConversions {
                 Column.Kind.valueOf(spec.kind().name()),
                 spec.dimension(),
                 metric(spec.metric()),
-                Datatype.valueOf(spec.datatype().name()));
+                Datatype.valueOf(spec.datatype().stored().name()));
     }
 
     /** Returns the storage columns of a schema. */

@@ -147,6 +147,15 @@ public final class PayloadSearcher implements AutoCloseable {
         return read(() -> new SparseSearch(source.view, columnId).statistics(indices, visible));
     }
 
+    /** Like {@link #sparseStatistics(int, int[])}, but counts only the points that match {@code corpus}. */
+    public SparseStatistics sparseStatistics(int columnId, int[] indices, Filter corpus) {
+        if (corpus.isAll()) {
+            return sparseStatistics(columnId, indices);
+        }
+        RoaringBitmap rows = select(corpus).rows();
+        return read(() -> new SparseSearch(source.view, columnId).statistics(indices, rows));
+    }
+
     /**
      * Counts the visible points that have a value of the indexed type. While indexing is far behind, the count covers only
      * the points indexed so far. It is 0 if the schema has no index on the path.

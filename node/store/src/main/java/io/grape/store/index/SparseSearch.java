@@ -46,19 +46,34 @@ final class SparseSearch {
     }
 
     SparseStatistics statistics(int[] indices, VisibleRows visible) throws IOException {
+        return visible.areFew()
+                ? count(indices, new RoaringBitmap(), visible.rows(), false)
+                : count(indices, visible.retain(view.currentRows()), visible.retain(view.staleRows()), visible.isEveryPoint());
+    }
+
+    /** Counts within the given live rows. */
+    SparseStatistics statistics(int[] indices, RoaringBitmap rows) throws IOException {
+        RoaringBitmap current = rows.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)
+                ? RoaringBitmap.and(rows, view.currentRows())
+                : new RoaringBitmap();
+        return count(indices, current, RoaringBitmap.andNot(rows, current), false);
+    }
+
+    /** Counts the {@code current} rows in the postings, and reads the {@code unindexed} ones. */
+    private SparseStatistics count(int[] indices, RoaringBitmap current, RoaringBitmap unindexed, boolean isEveryPoint)
+            throws IOException {
         Int2IntHashMap positions = positions(indices);
         long[] frequencies = new long[indices.length];
         long[] points = {0};
-        RoaringBitmap current = visible.areFew() ? new RoaringBitmap() : visible.retain(view.currentRows());
         if (!current.isEmpty()) {
             points[0] = RoaringBitmap.andNotCardinality(current, new FieldPostings(view, field).flagged(Flag.MISSING));
-            if (visible.isEveryPoint()) {
+            if (isEveryPoint) {
                 countCurrent(indices, frequencies);
             } else {
                 countWithin(current, indices, frequencies);
             }
         }
-        view.forEachLive(visible.areFew() ? visible.rows() : visible.retain(view.staleRows()), row -> {
+        view.forEachLive(unindexed, row -> {
             points[0] += read(row).has(column.id()) ? 1 : 0;
             for (int index : stored.sparseIndices(column)) {
                 int position = positions.get(index);

@@ -46,6 +46,17 @@ final class Examples {
         };
     }
 
+    /** Describes how to search for relevance feedback whose inputs are the given dense vectors. */
+    static ExampleQuery feedbackQuery(FeedbackScore score, Metric metric, List<float[]> examples) {
+        // The weights of the examples cancel out, so that of the target is also the total.
+        double total = score.weight(0);
+        // Under Manhattan distance, the best points need not be near the weighted sum.
+        List<float[]> origins = total > 0 && metric != Metric.MANHATTAN
+                ? weightedOrigin(metric, examples, i -> score.weight(i) / total)
+                : List.of();
+        return new ExampleQuery(examples, score, score, origins, Float.POSITIVE_INFINITY);
+    }
+
     /** Returns the positives of {@code BEST_SCORE}, or else the vector that maximizes the signed sum of similarities. */
     private static List<float[]> origins(Query.Recommend query, Metric metric, List<float[]> examples) {
         int positives = query.positive().size();
@@ -58,10 +69,15 @@ final class Examples {
             // The best points are those far from the negatives. They are not near each other, so the graph misses many.
             return List.of();
         }
+        return weightedOrigin(metric, examples, i -> (i < positives ? 1.0 : -1.0) / divisor);
+    }
+
+    /** Returns the weighted sum of the examples, or nothing if it is too long to search for. */
+    private static List<float[]> weightedOrigin(Metric metric, List<float[]> examples, IntToDoubleFunction weights) {
         float[] sum = new float[examples.getFirst().length];
         for (int i = 0; i < examples.size(); i++) {
-            double scale = metric == Metric.COSINE ? Math.max(Float.MIN_NORMAL, norm(examples.get(i))) : divisor;
-            addScaled(sum, examples.get(i), (i < positives ? 1 : -1) / scale);
+            double scale = metric == Metric.COSINE ? Math.max(Float.MIN_NORMAL, norm(examples.get(i))) : 1;
+            addScaled(sum, examples.get(i), weights.applyAsDouble(i) / scale);
         }
         return norm(sum) < MAX_ORIGIN_NORM ? List.of(sum) : List.of();
     }

@@ -9,6 +9,8 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.model.json.QueryCodec;
+import io.grape.model.json.Trees;
 import io.grape.model.query.Expression;
 import io.grape.model.query.Query;
 import io.grape.store.filter.CompiledFilter;
@@ -26,6 +28,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Evaluates a score formula for a row. Uses {@link StrictMath}, so that every node computes the same score. */
 final class FormulaScorer implements IntToDoubleFunction {
+    private static final int MAX_TERM_CHARS = 200;
+
     private final StageContext context;
     private final Query.Formula formula;
     private final List<Map<PointId, Float>> prefetched;
@@ -179,9 +183,11 @@ final class FormulaScorer implements IntToDoubleFunction {
 
     private double requireFinite(double value, Expression term) {
         if (!Double.isFinite(value)) {
-            throw ModelException.badRequest("formula term " + Checks.quote(term.toString()) + " is " + value
+            String json = Trees.toJson(QueryCodec.encodeExpression(term));
+            String shown = json.length() > MAX_TERM_CHARS ? json.substring(0, MAX_TERM_CHARS) + "..." : json;
+            throw ModelException.badRequest("the formula produced a non-finite number: " + shown + " is " + value
                     + " for point " + context.describe(row)
-                    + ", but must be finite; check its operands, or set by_zero_default on a division");
+                    + "; check its operands, or set by_zero_default on a division");
         }
         return value;
     }

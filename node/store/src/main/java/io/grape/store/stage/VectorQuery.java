@@ -4,6 +4,7 @@ import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
+import io.grape.model.filter.Filter;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The inputs of a nearest, recommend, discover or context query, prepared for comparison with one named vector. */
+/** The inputs of a query by vectors, prepared for comparison with one named vector. */
 final class VectorQuery {
     /** The number of rows that a stored multi-vector is assumed to have when charging the work meter. */
     private static final int ASSUMED_MULTI_ROWS = 64;
@@ -34,16 +35,25 @@ final class VectorQuery {
     private final Query query;
     private final VectorSpec spec;
     private final Column column;
+    private final @Nullable Filter idfCorpus;
+    private final @Nullable FeedbackScore feedback;
     private final Row stored = new Row();
 
     /** In the order of {@link Query#inputs}. */
     private final List<Vector> inputs = new ArrayList<>();
 
-    private VectorQuery(StageContext context, Query query, VectorColumn vector) {
+    private VectorQuery(StageContext context, QueryRequest request, VectorColumn vector) {
         this.context = context;
-        this.query = query;
+        this.query = request.query();
         this.spec = vector.spec();
         this.column = context.columnOf(vector);
+        this.idfCorpus = request.idfCorpus();
+        if (idfCorpus != null && !spec.idf()) {
+            throw ModelException.badRequest("params.idf needs a sparse vector with the idf modifier, but vector "
+                    + Checks.quote(vector.name()) + " is not one; remove the parameter or search another vector");
+        }
+        this.feedback =
+                query instanceof Query.RelevanceFeedback given ? new FeedbackScore(given, context.meter()) : null;
         for (VectorInput input : query.inputs()) {
             if (!(input instanceof Vector value)) {
                 throw ModelException.badRequest(
@@ -59,7 +69,7 @@ final class VectorQuery {
         Query query = request.query();
         return query.inputs().isEmpty() && !(query instanceof Query.Context)
                 ? null
-                : new VectorQuery(context, query, context.schema().column(request.using()));
+                : new VectorQuery(context, request, context.schema().column(request.using()));
     }
 
     Column column() {
@@ -75,12 +85,10 @@ final class VectorQuery {
     }
 
     StageResult.Statistics localStatistics() {
-        var statistics = context.searcher()
-                .sparseStatistics(
-                        column.id(),
-                        Arrays.stream(sparseIndices())
-                                .mapToInt(index -> (int) index)
-                                .toArray());
+        int[] indices =
+                Arrays.stream(sparseIndices()).mapToInt(index -> (int) index).toArray();
+        var statistics =
+                context.searcher().sparseStatistics(column.id(), indices, idfCorpus == null ? Filter.all() : idfCorpus);
         return new StageResult.Statistics(
                 statistics.points(),
                 Arrays.stream(statistics.frequencies()).boxed().toList());
@@ -124,7 +132,7 @@ final class VectorQuery {
     /** Returns the score of a row against all inputs, or NaN if it lacks the vector. */
     IntToDoubleFunction exampleScorer() {
         List<RowScorer> scorers = inputs.stream().map(this::scorer).toList();
-        ExampleQuery.Score score = Examples.score(query);
+        ExampleQuery.Score score = feedback != null ? feedback : Examples.score(query);
         return row -> context.view().hasVector(row, column.id()) ? score.of(scorers, row) : Double.NaN;
     }
 
@@ -134,10 +142,11 @@ final class VectorQuery {
         if (column.kind() != Column.Kind.DENSE || inputs.isEmpty()) {
             return null;
         }
-        return Examples.denseQuery(
-                query,
-                metric(),
-                inputs.stream().map(input -> ((Vector.Dense) input).values()).toList());
+        List<float[]> examples =
+                inputs.stream().map(input -> ((Vector.Dense) input).values()).toList();
+        return feedback != null
+                ? Examples.feedbackQuery(feedback, metric(), examples)
+                : Examples.denseQuery(query, metric(), examples);
     }
 
     /** Returns the multiple of the default {@code ef} that the query needs for the recall of a nearest search. */
@@ -145,7 +154,7 @@ final class VectorQuery {
         boolean combinesExamples = query instanceof Query.Recommend recommend
                 && recommend.strategy() != Query.Strategy.BEST_SCORE
                 && inputs.size() > 1;
-        return combinesExamples ? COMBINED_EF_FACTOR : 1;
+        return combinesExamples || feedback != null ? COMBINED_EF_FACTOR : 1;
     }
 
     /** Returns a scorer that charges the work meter. */

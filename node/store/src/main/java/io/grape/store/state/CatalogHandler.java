@@ -15,10 +15,12 @@ import io.grape.model.Vector;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Datatype;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.store.catalog.CatalogCost;
 import io.grape.store.catalog.CatalogEditor;
@@ -46,6 +48,11 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     private interface Edit {
         void applyTo(CatalogEditor editor);
 
+        /** Returns the vectors that the request defines. */
+        default Stream<VectorSpec> vectors() {
+            return Stream.empty();
+        }
+
         /** Returns the payload indexes that the request defines. */
         default Stream<PayloadIndex> indexes() {
             return Stream.empty();
@@ -53,6 +60,11 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     }
 
     private record Create(String name, CollectionSchema schema, boolean mustBeNew) implements Edit {
+        @Override
+        public Stream<VectorSpec> vectors() {
+            return schema.columns().stream().map(VectorColumn::spec);
+        }
+
         @Override
         public Stream<PayloadIndex> indexes() {
             return schema.indexes().values().stream();
@@ -65,6 +77,13 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     }
 
     private record Alter(int collectionId, List<SchemaChange> changes) implements Edit {
+        @Override
+        public Stream<VectorSpec> vectors() {
+            return changes.stream()
+                    .flatMap(change ->
+                            change instanceof SchemaChange.AddVector add ? Stream.of(add.spec()) : Stream.empty());
+        }
+
         @Override
         public Stream<PayloadIndex> indexes() {
             return changes.stream()
@@ -84,6 +103,10 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
             Edit edit = decode(request, limits.node().maxDimension(), FeatureVersion.LATEST);
+            if (state.featureVersion() < FeatureVersion.RELEASE_0_3
+                    && edit.vectors().anyMatch(spec -> spec.datatype() == Datatype.TURBO4)) {
+                throw Rejections.inactiveFeature("datatype turbo4", state.featureVersion());
+            }
             edit.indexes().forEach(index -> AnalysisVersions.checkIndex(index, state.featureVersion()));
             if (edit instanceof Create create
                     && create.schema().sharding() == Sharding.BY_KEY

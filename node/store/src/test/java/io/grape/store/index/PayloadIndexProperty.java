@@ -211,12 +211,14 @@ class PayloadIndexProperty {
             boolean ordered = Set.of(IndexType.INTEGER, IndexType.FLOAT, IndexType.DATETIME)
                     .contains(type);
             SparseStatistics statistics = searcher.sparseStatistics(0, query.indices());
+            SparseStatistics corpus = searcher.sparseStatistics(0, query.indices(), Filter.slice(2, 0));
             return List.of(
                     path,
                     facets,
                     ordered ? searcher.orderBy(path, descending, start, limit, selection) : List.of(),
                     searcher.indexedPoints(path),
                     searcher.sparseTopK(0, query.indices(), query.values(), limit, selection),
+                    corpus.points() + Arrays.toString(corpus.frequencies()),
                     statistics.points() + Arrays.toString(statistics.frequencies()));
         };
     }

@@ -151,6 +151,16 @@ class ExampleRankingTest {
     }
 
     @Test
+    void relevanceFeedbackUsesTheGraph() {
+        assertFoundInGraph(() -> new Query.RelevanceFeedback(
+                example(),
+                List.of(new Query.ScoredExample(example(), 1), new Query.ScoredExample(example(), 0)),
+                1,
+                1,
+                0.3f));
+    }
+
+    @Test
     void discoverUsesTheGraph() {
         assertFoundInGraph(() -> new Query.Discover(example(), pairs(2)));
     }
