@@ -799,6 +799,19 @@
         <field name="isEnd" id="9" type="BooleanType" description="Whether this chunk ends the round"/>
         <data name="rowBytes" id="10" type="varDataEncoding" description="Rows, deletions and deduplication windows; see docs/design/sharding.md"/>
     </sbe:message>
+    <sbe:message name="ExpirePoints" id="570" sinceVersion="5" description="Data log command: deletes those of the listed points that are still expired; needs feature version 3">
+        <field name="collectionId" id="1" type="int32" description="Collection id"/>
+        <field name="collectionVersion" id="2" type="int64" description="Version that the collection's schema must still have"/>
+        <field name="nowMs" id="3" type="int64" description="The leader's wall clock, since the epoch"/>
+        <group name="rows" id="4" dimensionType="groupSizeEncoding" description="Points that the leader found expired">
+            <field name="idHigh" id="5" type="int64" description="Upper 64 bits of the stored id"/>
+            <field name="idLow" id="6" type="int64" description="Lower 64 bits of the stored id"/>
+            <field name="pointVersion" id="7" type="int64" description="Version that the leader read"/>
+            <field name="identityLength" id="8" type="int32" description="Bytes of this point in identities; 0 without shard keys"/>
+        </group>
+        <data name="identities" id="9" type="varDataEncoding" description="Id and shard key of each point, for the change feed; see KeyedId"/>
+    </sbe:message>
+
     <sbe:message name="PurgeRows" id="530" sinceVersion="5" description="Data log command: deletes hidden rows that a migration left behind; ignored if stale">
         <field name="shard" id="1" type="int32" description="Shard that was dropped, or whose import was aborted"/>
         <field name="migrationId" id="2" type="int64" description="Migration number assigned by the metadata group"/>

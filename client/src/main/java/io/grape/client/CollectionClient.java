@@ -449,6 +449,21 @@ public final class CollectionClient {
         return alter(List.of(new SchemaChange.DropIndex(PayloadPath.parse(path))));
     }
 
+    /**
+     * Makes each point expire at the datetime in a payload field, which gets a datetime index if it has none. Expired
+     * points, including those already stored, are deleted in the background, and reads return them until then.
+     *
+     * @throws GrapeException with {@code BAD_REQUEST} if the field has an index of another type
+     */
+    public CollectionInfo setExpiry(String path) {
+        return alter(List.of(new SchemaChange.SetExpiry(PayloadPath.parse(path))));
+    }
+
+    /** Turns expiry off. No point expires after this call has returned. The field keeps its index. */
+    public CollectionInfo dropExpiry() {
+        return alter(List.of(new SchemaChange.SetExpiry(null)));
+    }
+
     /** Sets the search breadth of searches that specify none: 1 to 4,096, or 0 to let the server choose. */
     public CollectionInfo setDefaultEf(int ef) {
         return alter(List.of(new SchemaChange.SetDefaultEf(ef)));

@@ -1,5 +1,6 @@
 package io.grape.model.json;
 
+import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
@@ -86,6 +87,8 @@ public final class CatalogCodec {
                         .set("field_schema", SchemaCodec.encodeIndex(create.index()));
             case SchemaChange.DropIndex drop ->
                 tagged("drop_index").put("field_name", drop.path().toString());
+            case SchemaChange.SetExpiry(PayloadPath field) ->
+                field == null ? tagged("set_expiry") : tagged("set_expiry").put("field_name", field.toString());
             case SchemaChange.SetDefaultEf set -> tagged("set_default_ef").put("ef", set.ef());
             case SchemaChange.SetMetadata set -> tagged("set_metadata").set("members", set.members());
             case SchemaChange.SetOptions set -> tagged("set_options").set("options", set.options());

@@ -22,7 +22,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The syntax of collection definitions. Grape adds the members {@code default_ef}, {@code payload_schema} and {@code analysis_version}. */
+/** The syntax of collection definitions. Grape adds the members {@code default_ef}, {@code expiry_field}, {@code payload_schema} and {@code analysis_version}. */
 public final class SchemaCodec {
     /** The member of a text index that holds {@link TextAnalysis#version()}. */
     public static final String ANALYSIS_VERSION = "analysis_version";
@@ -68,6 +68,10 @@ public final class SchemaCodec {
         if (schema.sharding() == Sharding.BY_KEY) {
             tree.put("sharding_method", "custom");
         }
+        PayloadPath expiryField = schema.expiryField();
+        if (expiryField != null) {
+            tree.put("expiry_field", expiryField.toString());
+        }
         ObjectNode indexes = tree.putObject("payload_schema");
         schema.indexes().forEach((path, index) -> indexes.set(path.toString(), encodeIndex(index)));
         return tree.put("default_ef", schema.defaultEf()).set("metadata", schema.metadata());
@@ -91,7 +95,7 @@ public final class SchemaCodec {
         in.get("payload_schema")
                 .members(SchemaCodec::index)
                 .forEach((path, index) -> indexes.put(PayloadPath.parse(path), index));
-        return new CollectionSchema(
+        CollectionSchema schema = new CollectionSchema(
                 0,
                 columns,
                 columns.size(),
@@ -99,7 +103,9 @@ public final class SchemaCodec {
                 in.get("default_ef").or(0, Input::count),
                 in.get("metadata").payloadOrEmpty(),
                 collectionOptions(in),
-                in.get("sharding_method").or(Sharding.BY_ID, SchemaCodec::sharding));
+                in.get("sharding_method").or(Sharding.BY_ID, SchemaCodec::sharding),
+                null);
+        return in.has("expiry_field") ? schema.withExpiry(in.get("expiry_field").string()) : schema;
     }
 
     /** Decodes the body that updates a collection. */
@@ -118,6 +124,12 @@ public final class SchemaCodec {
                     .members(vector -> vector)
                     .forEach((name, vector) -> changes.add(new SchemaChange.ConfigureVector(
                             name, vector.get("modifier").orNull(SchemaCodec::idf), options(vector, VECTOR_OPTIONS))));
+        }
+        // A description has the member in "params". Unlike elsewhere, null is not the same as absent.
+        for (Input parent : List.of(in.get("params"), in)) {
+            if (parent.node().has("expiry_field")) {
+                changes.add(new SchemaChange.SetExpiry(parent.get("expiry_field").orNull(Input::path)));
+            }
         }
         if (in.has("default_ef")) {
             changes.add(new SchemaChange.SetDefaultEf(in.get("default_ef").count()));

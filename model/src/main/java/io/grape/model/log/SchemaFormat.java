@@ -77,7 +77,7 @@ final class SchemaFormat {
         in.get("payload_schema")
                 .members(index -> index(index, featureVersion, defaultAnalysisVersion))
                 .forEach((path, index) -> indexes.put(PayloadPath.parse(path), index));
-        return new CollectionSchema(
+        CollectionSchema schema = new CollectionSchema(
                 0,
                 columns,
                 columns.size(),
@@ -85,7 +85,12 @@ final class SchemaFormat {
                 in.get("default_ef").or(0, Input::count),
                 in.get("metadata").payloadOrEmpty(),
                 collectionOptions(in),
-                in.get("sharding_method").or(Sharding.BY_ID, SchemaFormat::sharding));
+                in.get("sharding_method").or(Sharding.BY_ID, SchemaFormat::sharding),
+                null);
+        // Release 0.2.0 ignores the member.
+        return featureVersion >= FeatureVersion.RELEASE_0_3 && in.has("expiry_field")
+                ? schema.withExpiry(in.get("expiry_field").string())
+                : schema;
     }
 
     /** Decodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
@@ -229,7 +234,8 @@ final class SchemaFormat {
                 body.defaultEf(),
                 body.metadata(),
                 body.options(),
-                body.sharding());
+                body.sharding(),
+                body.expiryField());
         return new CollectionDefinition(
                 in.get("id").count(),
                 in.get("name").string(),
@@ -249,6 +255,10 @@ final class SchemaFormat {
                         in.get("options").payload());
             case "create_index" -> decodeCreateIndex(in.node(), featureVersion);
             case "drop_index" -> new SchemaChange.DropIndex(in.get("field_name").path());
+            case "set_expiry" -> {
+                in.get("change").require(featureVersion >= FeatureVersion.RELEASE_0_3, "the name of a schema change");
+                yield new SchemaChange.SetExpiry(in.get("field_name").orNull(Input::path));
+            }
             case "set_default_ef" -> new SchemaChange.SetDefaultEf(in.get("ef").count());
             case "set_metadata" ->
                 new SchemaChange.SetMetadata(in.get("members").payload());

@@ -32,6 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param metadata application data about the collection
  * @param options Qdrant tuning options, which are stored and reported but have no effect
  * @param sharding what selects the shard of a point; no schema change alters it
+ * @param expiryField the datetime field at whose time a point is deleted, or null; see {@link #withExpiry}
  */
 public record CollectionSchema(
         long version,
@@ -41,7 +42,8 @@ public record CollectionSchema(
         int defaultEf,
         ObjectNode metadata,
         ObjectNode options,
-        Sharding sharding) {
+        Sharding sharding,
+        @Nullable PayloadPath expiryField) {
     /** Maximum number of named vectors. */
     public static final int MAX_VECTORS = 64;
     /** Maximum number of payload indexes. */
@@ -67,11 +69,22 @@ public record CollectionSchema(
         }
         Payloads.check(metadata);
         Payloads.check(options);
+        if (expiryField != null) {
+            checkExpiryIndex(expiryField, indexes.get(expiryField));
+        }
+    }
+
+    private static void checkExpiryIndex(PayloadPath field, @Nullable PayloadIndex index) {
+        if (index == null || index.type() != IndexType.DATETIME) {
+            throw ModelException.badRequest("expiry field " + Checks.quote(field.toString())
+                    + " must have a datetime index; index it as datetime, or turn expiry off before changing its index");
+        }
     }
 
     /** Returns a schema without vectors or indexes. */
     public static CollectionSchema empty() {
-        return new CollectionSchema(0, List.of(), 0, Map.of(), 0, Payloads.empty(), Payloads.empty(), Sharding.BY_ID);
+        return new CollectionSchema(
+                0, List.of(), 0, Map.of(), 0, Payloads.empty(), Payloads.empty(), Sharding.BY_ID, null);
     }
     /** Returns a schema with a dense float32 default vector. */
     public static CollectionSchema of(int dimension, Metric metric) {
@@ -125,7 +138,7 @@ public record CollectionSchema(
         List<VectorColumn> changed = new ArrayList<>(columns);
         changed.add(new VectorColumn(nextColumnId, name, spec));
         return new CollectionSchema(
-                version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options, sharding);
+                version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options, sharding, expiryField);
     }
 
     /** Returns a copy without the named vector, which need not exist. */
@@ -135,7 +148,8 @@ public record CollectionSchema(
     }
 
     CollectionSchema withColumns(List<VectorColumn> changed) {
-        return new CollectionSchema(version, changed, nextColumnId, indexes, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, changed, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);
     }
 
     /** Returns a copy with an index that replaces any other on the same path. */
@@ -147,37 +161,65 @@ public record CollectionSchema(
     public CollectionSchema withIndex(String path, PayloadIndex index) {
         Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
         changed.put(PayloadPath.parse(path), index);
-        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding, expiryField);
     }
 
     /** Returns a copy without the index on {@code path}, which need not exist. */
     public CollectionSchema withoutIndex(String path) {
         Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
         changed.remove(PayloadPath.parse(path));
-        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, columns, nextColumnId, changed, defaultEf, metadata, options, sharding, expiryField);
     }
+    /**
+     * Returns a copy whose points are deleted soon after the datetime at {@code path}. Points without one never expire.
+     * The field gets a datetime index if it has none.
+     *
+     * @throws ModelException if the field has an index of another type
+     */
+    public CollectionSchema withExpiry(String path) {
+        PayloadPath field = PayloadPath.parse(path);
+        return (indexes.containsKey(field) ? this : withIndex(path, IndexType.DATETIME)).withExpiryField(field);
+    }
+
+    /** Returns a copy whose points do not expire. The field keeps its index. */
+    public CollectionSchema withoutExpiry() {
+        return withExpiryField(null);
+    }
+
+    private CollectionSchema withExpiryField(@Nullable PayloadPath expiryField) {
+        return new CollectionSchema(
+                version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);
+    }
+
     /** Returns a copy with the given version. */
     public CollectionSchema version(long version) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);
     }
 
     /** Returns a copy with the given default search breadth. */
     public CollectionSchema defaultEf(int defaultEf) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);
     }
 
     /** Returns a copy with the given sharding, for a collection that is yet to be created. */
     public CollectionSchema sharding(Sharding sharding) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);
     }
 
     /** Returns a copy with the given metadata. */
     public CollectionSchema metadata(ObjectNode metadata) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);
     }
 
     /** Returns a copy with the given tuning options. */
     public CollectionSchema options(ObjectNode options) {
-        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding);
+        return new CollectionSchema(
+                version, columns, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);
     }
 }

@@ -67,6 +67,14 @@ public sealed interface SchemaChange {
             return schema.withoutIndex(path.toString());
         }
     }
+    /** Sets the expiry field, or turns expiry off if it is null; see {@link CollectionSchema#withExpiry}. */
+    record SetExpiry(@Nullable PayloadPath field) implements SchemaChange {
+        @Override
+        public CollectionSchema applyTo(CollectionSchema schema) {
+            return field == null ? schema.withoutExpiry() : schema.withExpiry(field.toString());
+        }
+    }
+
     /** Sets the search breadth of queries that specify none; 0 leaves the choice to the server. */
     record SetDefaultEf(int ef) implements SchemaChange {
         @Override

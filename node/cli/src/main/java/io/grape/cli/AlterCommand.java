@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         name = "alter",
         mixinStandardHelpOptions = true,
         description = {
-            "Changes a collection's vectors, payload indexes, default ef or metadata.",
+            "Changes a collection's vectors, indexes, expiry, default ef or metadata.",
             "All changes are applied as one step, removals first."
         },
         footerHeading = "%nExamples:%n",
@@ -40,10 +40,16 @@ final class AlterCommand extends ClientCommand {
     @Option(names = "--drop-index", paramLabel = "PATH", description = "Remove a payload index")
     private String[] droppedIndexes = {};
 
+    @Option(names = "--drop-expiry", description = "Stop deleting expired points; the field keeps its index")
+    private boolean dropsExpiry;
+
     @Override
     public Integer call() {
         List<PayloadPath> paths = ArgumentException.parsing("--drop-index", () -> PayloadPath.list(droppedIndexes));
         List<SchemaChange> changes = new ArrayList<>();
+        if (dropsExpiry) {
+            changes.add(new SchemaChange.SetExpiry(null));
+        }
         droppedVectors.forEach(vector -> changes.add(new SchemaChange.DropVector(vector)));
         paths.forEach(path -> changes.add(new SchemaChange.DropIndex(path)));
         changes.addAll(additions.changes());

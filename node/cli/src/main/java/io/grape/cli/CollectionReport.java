@@ -57,6 +57,9 @@ final class CollectionReport {
         if (schema.sharding() == Sharding.BY_KEY) {
             lines.add("  sharding    custom");
         }
+        if (schema.expiryField() != null) {
+            lines.add("  expiry      " + schema.expiryField());
+        }
         if (schema.defaultEf() != 0) {
             lines.add("  default ef  " + schema.defaultEf());
         }

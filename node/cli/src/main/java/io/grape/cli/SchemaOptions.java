@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.model.PayloadPath;
 import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
@@ -28,6 +29,12 @@ final class SchemaOptions {
     private List<Assignment> indexes = new ArrayList<>();
 
     @Option(
+            names = "--expiry-field",
+            paramLabel = "PATH",
+            description = "Delete each point once the datetime in this payload field has passed")
+    private @Nullable String expiryField;
+
+    @Option(
             names = "--default-ef",
             paramLabel = "EF",
             description = "Candidate list size for searches that set none; 0 lets the server choose")
@@ -48,6 +55,11 @@ final class SchemaOptions {
         }
         for (Assignment index : indexes) {
             changes.add(ArgumentException.parsing("--index " + index.name(), () -> createIndex(index)));
+        }
+        if (expiryField != null) {
+            String path = expiryField;
+            changes.add(ArgumentException.parsing(
+                    "--expiry-field", () -> new SchemaChange.SetExpiry(PayloadPath.parse(path))));
         }
         if (defaultEf != null) {
             changes.add(new SchemaChange.SetDefaultEf(defaultEf));

@@ -173,6 +173,35 @@ class BackupTest {
     }
 
     @Test
+    void pointsExpireUnderTheirShardKeyAlsoAfterARestore() {
+        CollectionClient sessions = client.on(client.createCollection(
+                "sessions", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY)));
+        sessions.setExpiry("until");
+        ShardKey key = ShardKey.of("ann");
+        Point point = Point.of(new UUID(1, 2));
+        Selector selected = Selector.ids(point.id());
+        for (ShardKey each : List.of(key, ShardKey.of("bob"))) {
+            sessions.createShardKey(each);
+            sessions.withShardKey(each).upsert(point);
+        }
+        assertRestores(backUp(), "sessions");
+
+        CollectionClient copy = client.on(client.collection("copy"));
+        List<ChangeFeed> feeds = copy.count(Filter.all()).positions().stream()
+                .map(client::changes)
+                .toList();
+        copy.withShardKey(key).update(Update.setPayload(selected, Map.of("until", "2000-01-01")));
+        List<Update> deletion = List.of(Update.delete(selected).shardKey(key));
+        Wait.until("the deletion in the change feed", () -> feeds.stream()
+                .flatMap(feed -> feed.poll(Duration.ZERO).stream())
+                .map(Change::batch)
+                .anyMatch(batch -> batch != null && batch.operations().equals(deletion)));
+        assertThat(copy.withShardKey(key).count(Filter.all()).points()).isZero();
+        assertThat(copy.count(Filter.all()).points()).isOne();
+        assertThat(copy.dropExpiry().schema().expiryField()).isNull();
+    }
+
+    @Test
     void shardKeysSurviveUnderAnotherNameAndShardCount(@TempDir Path data) {
         CollectionClient tenants = client.on(client.createCollection(
                 "tenants", CollectionSchema.of(16, Metric.DOT).sharding(Sharding.BY_KEY)));

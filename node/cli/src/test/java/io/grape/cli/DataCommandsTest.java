@@ -164,6 +164,9 @@ class DataCommandsTest {
                         "live",
                         "3 points")
                 .doesNotContain("words", "year");
+        assertThat(run("collection alter live --expiry-field until")).contains("expiry", "until=datetime");
+        assertThat(run("collection alter live --drop-expiry --drop-index until"))
+                .doesNotContain("until");
     }
 
     @Test

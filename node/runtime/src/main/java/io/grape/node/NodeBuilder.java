@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import io.grape.cluster.AutomaticIndexAgent;
+import io.grape.cluster.ExpiryAgent;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.health.DutyCycles;
 import io.grape.cluster.health.HealthMonitor;
@@ -95,6 +96,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,7 +211,9 @@ final class NodeBuilder {
         link.setChunkHandler(ingress::onChunk);
         addresses.announceTo(agents.monitoring().monitor().peers()::suspected);
         BooleanSupplier isWarm = groups.metadata().status().lastIndex() == 0 ? () -> true : stores.prepareForSearches();
-        startBackgroundThreads(stores, storage, agents.monitoring(), node, threads);
+        var expiry = new ExpiryAgent(groups::dataGroups, clock, SystemEpochClock.INSTANCE);
+        Agent expiryProposer = expiry.proposingAgent(Proposer.into(node.rings()));
+        startBackgroundThreads(stores, storage, agents.monitoring(), expiry, node, threads);
         node.pipelines().forEach(pipeline -> pipeline.consensus().placement().setWarmCheck(isWarm));
         HealthMonitor health = healthMonitor(groups, agents, addPipelines(node, syncAgents, ingress, threads), link);
         var indexReports = new AutomaticIndexAgent(groups, link, clock);
@@ -218,7 +222,7 @@ final class NodeBuilder {
         startQueryWorkers(node, threads, health);
         Agent counters = telemetry.createCounters(journals.all(), registry, transport, clock);
         threads.startPipelines(
-                List.of(ingress, link, agents.health(), newUidProposer(node)),
+                List.of(ingress, link, agents.health(), newUidProposer(node), expiryProposer),
                 List.of(
                         agents.queries(),
                         new WriteTriggeredAgent(List.of(counters), journals::writtenPosition, clock),
@@ -355,6 +359,7 @@ final class NodeBuilder {
             CollectionStores stores,
             FileReplicaStorage storage,
             MonitorComponents monitor,
+            ExpiryAgent expiry,
             NodeAssembly node,
             NodeThreads nodeThreads) {
         HostedGroups groups = node.groups();
@@ -372,8 +377,8 @@ final class NodeBuilder {
         nodeThreads.startMonitor(
                 NodeThreads.composite(
                         monitor.agent().roleName(),
-                        List.of(monitor.agent(), scrubber, telemetry.budget().disk())),
-                monitor.agent()::isScanning,
+                        List.of(monitor.agent(), expiry, scrubber, telemetry.budget().disk())),
+                () -> monitor.agent().isScanning() || expiry.isBusy(),
                 groupCount);
     }
 

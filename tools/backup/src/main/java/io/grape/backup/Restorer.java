@@ -5,6 +5,7 @@ import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.Names;
@@ -68,6 +69,7 @@ final class Restorer {
             }
             for (int i = 0; i < entries.size(); i++) {
                 checkCount(entries.get(i), staged.get(i));
+                restoreExpiry(entries.get(i), staged.get(i));
             }
             checkNames(entries);
         } catch (RuntimeException failure) {
@@ -90,7 +92,15 @@ final class Restorer {
     private CollectionInfo createStaging(Manifest.Entry entry) {
         String name = STAGING_PREFIX + hashOfName(entry);
         client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
-        return client.createNewCollection(name, entry.definition().schema());
+        return client.createNewCollection(name, entry.definition().schema().withoutExpiry());
+    }
+
+    /** Points must not expire before they have been counted. */
+    private void restoreExpiry(Manifest.Entry entry, CollectionInfo staged) {
+        PayloadPath field = entry.definition().schema().expiryField();
+        if (field != null) {
+            retries.run(() -> client.on(staged).setExpiry(field.toString()));
+        }
     }
 
     private void dropIfPresent(CollectionInfo collection) {

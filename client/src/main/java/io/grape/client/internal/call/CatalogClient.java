@@ -96,7 +96,14 @@ public final class CatalogClient {
     public CollectionInfo create(String name, CollectionSchema schema, boolean mustBeNew) {
         Names.checkCollection(name);
         commit(router.request().createCollection(name, schema, mustBeNew));
-        return get(name);
+        CollectionInfo created = get(name);
+        if (schema.expiryField() != null && created.schema().expiryField() == null) {
+            throw new GrapeException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "collection '" + name + "' exists, but its points do not expire, because a node of release 0.2.0"
+                            + " ignored the setting; upgrade every node, then set the expiry field");
+        }
+        return created;
     }
 
     public void drop(String name) {

@@ -17,7 +17,7 @@ record Authorization(Backend backend, Role required) implements ServerIntercepto
 
     /** The services that a key limited to some collections may call. */
     private static final List<String> COLLECTION_SERVICES =
-            List.of("qdrant.Collections/", "qdrant.Points/", "grape.v1.Updates/", "grpc.reflection.");
+            List.of("qdrant.Collections/", "qdrant.Points/", "grape.v1.Updates/", "grape.v1.Expiry/", "grpc.reflection.");
 
     static String key(Metadata headers) {
         return Backend.key(headers.get(API_KEY), headers.get(AUTHORIZATION));

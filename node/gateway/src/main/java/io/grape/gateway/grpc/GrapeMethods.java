@@ -4,13 +4,17 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.Role;
 import io.grape.gateway.admin.AdminJson;
 import io.grape.gateway.admin.AdminService;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.core.Operations;
+import io.grape.model.PayloadPath;
+import io.grape.model.json.Input;
 import io.grape.model.json.UpdateRequests;
+import io.grape.model.schema.SchemaChange;
 import io.grape.model.update.Update;
 import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.qdrant.client.grpc.Points;
@@ -45,6 +49,8 @@ final class GrapeMethods {
                                 .ifVersion(call.get("if_version").integer())),
                 update("Increment", call -> UpdateRequests.decode("increment", call.arguments())),
                 update("Append", call -> UpdateRequests.decode("append", call.arguments())),
+                rpc("Expiry", "Get", Role.READ, call -> replyExpiry(call, call.collection().describe())),
+                rpc("Expiry", "Set", Role.ADMIN, GrapeMethods::setExpiry),
                 report("GetState", Role.READ, AdminService::cluster),
                 report("ListMembers", Role.READ, admin -> Map.of("members", admin.members())),
                 report("GetShards", Role.READ, AdminService::shards),
@@ -68,6 +74,18 @@ final class GrapeMethods {
             call.reply("operation_id", Operations.operationId(result));
             call.reply("changed", result.changed());
         });
+    }
+
+    private static void setExpiry(RpcCall call) {
+        SchemaChange change = new SchemaChange.SetExpiry(call.get("expiry_field").orNull(Input::path));
+        replyExpiry(call, call.collection().alter(List.of(change)));
+    }
+
+    private static void replyExpiry(RpcCall call, CollectionInfo collection) {
+        PayloadPath field = collection.schema().expiryField();
+        if (field != null) {
+            call.reply("expiry_field", field.toString());
+        }
     }
 
     private Rpc report(String method, Role role, Function<AdminService, Object> report) {

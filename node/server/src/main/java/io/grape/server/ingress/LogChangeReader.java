@@ -6,20 +6,26 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ExpirePointsDecoder;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.PointId;
+import io.grape.model.json.UpdateBatches;
 import io.grape.raft.journal.GroupLog;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.AppliedEffects;
+import io.grape.store.expiry.ExpiryBatch;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import java.nio.ByteOrder;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.ExpandableArrayBuffer;
@@ -172,6 +178,12 @@ public final class LogChangeReader implements ChangeReader {
                     return index;
                 }
                 log.copyPayload(index, page.frames, page.bytes);
+                if (page.frameHeader.wrap(page.frames, page.bytes).templateId() == ExpirePointsDecoder.TEMPLATE_ID) {
+                    length = presentExpiryAsUpdate(index);
+                    if (page.count > 0 && page.bytes + length > maxBytes) {
+                        return index;
+                    }
+                }
                 if (page.isClientRequest(page.bytes)) {
                     if (caller.isScoped() && !isInScope(caller, length)) {
                         omittedBytes += length;
@@ -196,6 +208,30 @@ public final class LogChangeReader implements ChangeReader {
                 ? group.state().catalog().byId(page.write.collectionId())
                 : null;
         return collection != null && caller.mayAccess(collection.name());
+    }
+
+    /**
+     * Replaces the {@code ExpirePoints} entry that was just copied with a delete of exactly the points that it removed,
+     * which consumers of any release can decode. Returns the new length.
+     */
+    private int presentExpiryAsUpdate(long index) {
+        ExpiryBatch batch = ExpiryBatch.decode(page.frames, page.bytes).without(effects.skippedByExpiry(index));
+        BitSet shards = new BitSet();
+        for (ExpiryBatch.Expired point : batch.points()) {
+            PointId id = point.storedId();
+            shards.set(group.data().shards().shardOf(batch.collectionId(), id.high(), id.low()));
+        }
+        byte[] bits = shards.toByteArray();
+        byte[] body = UpdateBatches.join(
+                batch.asDeletes().stream().map(UpdateBatches::encode).toList());
+        page.frames.setMemory(page.bytes + MessageHeaderEncoder.ENCODED_LENGTH, UpdateEncoder.BLOCK_LENGTH, (byte) 0);
+        UpdateEncoder update = new UpdateEncoder()
+                .wrapAndApplyHeader(page.frames, page.bytes, page.header)
+                .groupId(log.groupId())
+                .collectionId(batch.collectionId())
+                .putShards(bits, 0, bits.length)
+                .putOperations(body, 0, body.length);
+        return update.limit() - page.bytes;
     }
 
     /** Gives a named write that was just copied its plain template, which consumers of release 0.2.0 can decode. */

@@ -1,7 +1,9 @@
 package io.grape.server.metrics;
 
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.catalog.Collection;
+import io.grape.store.state.StateMachine;
 import io.grape.store.storage.MappedStore;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -47,6 +49,12 @@ public final class StoreMetrics {
                 "grape_store_deleted_rows",
                 "Rows of deleted or overwritten points that await compaction.",
                 mapped -> mapped.points().stats().deletedRows());
+        registrar.counter(
+                "grape_expired_points_total",
+                "Expired points that the local replicas have deleted, including during log replay.",
+                new ReplicaTotal<StateMachine>(
+                        () -> groups.get().stream().map(GroupView::state).toList(),
+                        state -> state instanceof DataStateMachine data ? data.expiredPoints() : 0));
         sumGauge(
                 registrar,
                 "grape_store_remapped_nodes",

@@ -2,11 +2,13 @@ package io.grape.store.apply;
 
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ExpirePointsDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.backup.PinnedState;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
+import io.grape.store.expiry.ExpiryBatch;
 import io.grape.store.migration.GroupRows;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
@@ -21,6 +23,7 @@ import io.grape.store.trace.RequestTrace;
 import io.grape.store.trace.RequestTracer;
 import java.util.BitSet;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -29,6 +32,8 @@ import org.agrona.DirectBuffer;
 public final class DataStateMachine extends StateMachine {
     private final OwnedShards shards;
     private final VersionHistory versions;
+    private final AtomicLong expiryEntries = new AtomicLong();
+    private final AtomicLong expiredPoints = new AtomicLong();
     private RequestTracer tracer = RequestTracer.untimed();
     private int tracedGroupId;
     private final WriteHandlers<DataStateMachine> handlers = new WriteHandlers<>(
@@ -84,6 +89,22 @@ public final class DataStateMachine extends StateMachine {
         return versions;
     }
 
+    /** Returns the number of {@code ExpirePoints} entries that this instance has applied. */
+    public long expiryEntries() {
+        return expiryEntries.get();
+    }
+
+    /** Returns the number of points that those entries deleted. */
+    public long expiredPoints() {
+        return expiredPoints.get();
+    }
+
+    void onExpired(long index, int deleted, BitSet skipped) {
+        markAsWrite();
+        effects().recordExpiry(index, skipped);
+        expiredPoints.addAndGet(deleted);
+    }
+
     @Override
     @HotPath
     public Catalog<Collection> catalog() {
@@ -109,6 +130,11 @@ public final class DataStateMachine extends StateMachine {
 
     @Override
     protected boolean applyCommand(int templateId, long index, DirectBuffer payload, int offset, int length) {
+        if (templateId == ExpirePointsDecoder.TEMPLATE_ID) {
+            continueWith(ExpiryTask.of(ExpiryBatch.decode(payload, offset), index, this)
+                    .thenRun(expiryEntries::incrementAndGet));
+            return true;
+        }
         EntryTask work = shards.apply(templateId, index, payload, offset, length);
         if (work == null) {
             return false;

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -221,6 +222,7 @@ public final class CatalogEditor {
         return requested.indexes().entrySet().stream()
                         .allMatch(index -> satisfies(actual.indexes().get(index.getKey()), index.getValue()))
                 && actual.sharding() == requested.sharding()
+                && (requested.expiryField() == null || Objects.equals(requested.expiryField(), actual.expiryField()))
                 && actual.metadata()
                         .properties()
                         .containsAll(requested.metadata().properties())

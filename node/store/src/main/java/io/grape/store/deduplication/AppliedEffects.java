@@ -1,6 +1,7 @@
 package io.grape.store.deduplication;
 
 import io.grape.platform.HotPath;
+import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ public final class AppliedEffects {
     private final long[] @Nullable [] pages = new long[CAPACITY >> PAGE_BITS][];
     /** The shards gained or lost at each log index. Excludes shards for which the entry had no effect. */
     private final ConcurrentSkipListMap<Long, Set<Integer>> migrations = new ConcurrentSkipListMap<>();
+
+    /** Has only the entries that deleted a part of their points, which takes a concurrent write or migration. */
+    private final ConcurrentSkipListMap<Long, BitSet> partialExpiries = new ConcurrentSkipListMap<>();
 
     private volatile long floor;
 
@@ -57,6 +61,20 @@ public final class AppliedEffects {
     /** Returns the shards gained or lost by an entry. Valid for the same indices as {@link #hadEffect}. */
     public Set<Integer> migratedShards(long index) {
         return migrations.getOrDefault(index, Set.of());
+    }
+
+    /** Records that an {@code ExpirePoints} entry deleted its points, apart from those at the given positions. */
+    public void recordExpiry(long index, BitSet skipped) {
+        partialExpiries.headMap(index - CAPACITY).clear();
+        if (!skipped.isEmpty()) {
+            partialExpiries.put(index, skipped);
+        }
+        record(index, true);
+    }
+
+    /** Returns the positions given to {@link #recordExpiry}, which must not be modified. Valid if {@link #hadEffect}. */
+    public BitSet skippedByExpiry(long index) {
+        return partialExpiries.getOrDefault(index, new BitSet());
     }
 
     private long[] addPage(long index) {

@@ -27,10 +27,13 @@ final class ConditionLookup {
     /** Returns bounds on the matching rows, or null if this type of index does not support the condition. */
     @Nullable
     Matches find(Filter.OnField condition) throws IOException {
-        return view.cached(field.name(), condition, () -> {
-            Matches matches = lookUp(condition);
-            return matches == null ? null : matches.recheck(postings.flagged(Flag.RECHECK));
-        });
+        return view.cached(field.name(), condition, () -> findUncached(condition));
+    }
+
+    @Nullable
+    Matches findUncached(Filter.OnField condition) throws IOException {
+        Matches matches = lookUp(condition);
+        return matches == null ? null : matches.recheck(postings.flagged(Flag.RECHECK));
     }
 
     private @Nullable Matches lookUp(Filter.OnField condition) throws IOException {

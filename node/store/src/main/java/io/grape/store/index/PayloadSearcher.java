@@ -104,6 +104,20 @@ public final class PayloadSearcher implements AutoCloseable {
         });
     }
 
+    /**
+     * Returns a superset of the rows that match a condition, which may include rows that are not live or not visible. It
+     * reads no payload and, unlike {@link #select}, does not cache the result, so it suits bounds that never repeat.
+     */
+    public RoaringBitmap candidates(Filter.DatetimeRange condition) {
+        return read(() -> {
+            IndexedField field = source.view.field(condition.path());
+            Matches matches = field == null ? null : new ConditionLookup(source.view, field).findUncached(condition);
+            return matches == null
+                    ? source.view.allRows()
+                    : RoaringBitmap.or(matches.possible(), source.view.staleRows());
+        });
+    }
+
     /** Returns the part of a selection that is within {@code rows}. */
     public RowSelection restrict(RowSelection selection, RoaringBitmap rows) {
         return selection.restrict(rows);

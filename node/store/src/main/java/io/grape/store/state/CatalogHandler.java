@@ -113,6 +113,9 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                     && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
                 throw Rejections.inactiveFeature("custom sharding", state.featureVersion());
             }
+            if (setsExpiry(edit) && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
+                throw Rejections.inactiveFeature("expiry", state.featureVersion());
+            }
             CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
@@ -188,6 +191,12 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");
         };
+    }
+
+    private static boolean setsExpiry(Edit edit) {
+        return (edit instanceof Create create && create.schema().expiryField() != null)
+                || (edit instanceof Alter alter
+                        && alter.changes().stream().anyMatch(SchemaChange.SetExpiry.class::isInstance));
     }
 
     private static void checkDimension(VectorSpec spec, int maxDimension) {

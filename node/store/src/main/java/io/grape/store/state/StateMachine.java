@@ -108,6 +108,11 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         return new PinnedState.Version(writeIndex, catalogRevision(), 0, new BitSet());
     }
 
+    /** Makes backups treat the command that is being applied like a client's write. */
+    protected final void markAsWrite() {
+        lastWriteIndex = index;
+    }
+
     /** Returns the client sessions. */
     protected final WriteDeduplicator deduplicator() {
         return deduplicator;

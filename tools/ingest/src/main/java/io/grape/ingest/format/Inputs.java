@@ -7,6 +7,7 @@ import io.grape.mapping.VectorField;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import java.io.IOException;
@@ -213,6 +214,7 @@ public final class Inputs {
         for (var index : exported.indexes().entrySet()) {
             schema = schema.withIndex(index.getKey().toString(), index.getValue());
         }
+        schema = new SchemaChange.SetExpiry(exported.expiryField()).applyTo(schema);
         return schema.defaultEf(exported.defaultEf())
                 .metadata(exported.metadata())
                 .options(exported.options());

@@ -1,0 +1,96 @@
+package io.grape.store.apply;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PayloadPath;
+import io.grape.model.PointId;
+import io.grape.store.catalog.Collection;
+import io.grape.store.expiry.ExpiryBatch;
+import io.grape.store.filter.CompiledFilter;
+import io.grape.store.filter.PayloadReader;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.state.EntryTask;
+import io.grape.vectors.query.StoreView;
+import java.util.BitSet;
+
+/**
+ * Applies one {@code ExpirePoints} entry in slices. The leader chose its points from an earlier state, so each is deleted
+ * only if it is still expired and its shard still writable. A late or repeated entry is therefore harmless. Apply thread only.
+ */
+final class ExpiryTask implements EntryTask {
+    /** Work per slice, in the units of a work meter. */
+    private static final long SLICE_COST = (128L << 10) * PayloadReader.COST_PER_BYTE;
+
+    private static final long POINT_COST = SLICE_COST / 512;
+
+    private final ExpiryBatch batch;
+    private final Collection collection;
+    private final long index;
+    private final DataStateMachine state;
+    private final CompiledFilter isExpired;
+    private final BitSet skipped = new BitSet();
+    private int position;
+    private long sliceCost;
+
+    private ExpiryTask(
+            ExpiryBatch batch, Collection collection, PayloadPath field, long index, DataStateMachine state) {
+        this.batch = batch;
+        this.collection = collection;
+        this.index = index;
+        this.state = state;
+        this.isExpired = CompiledFilter.compiler(collection.schema(), state.featureVersion())
+                .apply(ExpiryBatch.expiredAt(field, batch.nowMs()));
+    }
+
+    /** Returns the work of an entry, of which there is none if the schema has changed since the leader read it. */
+    static EntryTask of(ExpiryBatch batch, long index, DataStateMachine state) {
+        Collection collection = state.catalog().byId(batch.collectionId());
+        if (collection == null || collection.schema().version() != batch.schemaVersion()) {
+            return EntryTask.DONE;
+        }
+        PayloadPath field = collection.schema().expiryField();
+        return field == null ? EntryTask.DONE : new ExpiryTask(batch, collection, field, index, state);
+    }
+
+    @Override
+    public boolean runSlice() {
+        int count = batch.points().size();
+        for (sliceCost = 0; sliceCost < SLICE_COST && position < count; position++) {
+            sliceCost += POINT_COST;
+            ExpiryBatch.Expired point = batch.points().get(position);
+            if (mayDelete(point)) {
+                delete(point.storedId());
+            } else {
+                skipped.set(position);
+            }
+        }
+        if (position < count) {
+            return false;
+        }
+        if (skipped.cardinality() < count) {
+            collection.store().publish();
+            state.onExpired(index, count - skipped.cardinality(), skipped);
+        }
+        return true;
+    }
+
+    private boolean mayDelete(ExpiryBatch.Expired point) {
+        PointId id = point.storedId();
+        if (state.shards().checkOwnership(collection.id(), id.high(), id.low()) != ErrorCode.OK) {
+            return false;
+        }
+        StoreView view = collection.store().writerView();
+        int row = view.find(id.high(), id.low());
+        // With the version alone, frequent writes to other fields would keep a point from ever expiring.
+        return row != StoreView.NO_ROW
+                && (view.version(row) == point.version() || isExpired.test(view, row, cost -> sliceCost += cost));
+    }
+
+    private void delete(PointId id) {
+        collection.store().delete(id.high(), id.low());
+        OwnedShards owned = state.shards();
+        owned.recordWrite(collection.id(), id.high(), id.low(), 0);
+        if (owned.tracksChanges()) {
+            owned.onPointChanged(collection.id(), id.high(), id.low(), index);
+        }
+    }
+}
