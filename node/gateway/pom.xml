@@ -13,6 +13,7 @@
     <description>REST and gRPC APIs and the web console, on top of the native client</description>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>

@@ -126,11 +126,18 @@ test('fuses dense and sparse searches', async () => {
   await rejects(reader.query(name, prefetch[1]), { status: 400 });
 });
 
+test('creates, lists and deletes a snapshot', async () => {
+  const snapshot = await writer.createSnapshot(name);
+  deepEqual(await writer.listSnapshots(name), [snapshot]);
+  await writer.deleteSnapshot(name, snapshot.name);
+  deepEqual(await writer.listSnapshots(name), []);
+});
+
 test("reports errors with Qdrant's status codes", async () => {
   await rejects(writer.upsert(name, { points: [{ id: 1, vector: [1] }] }), { status: 400 });
   await rejects(reader.getCollection('js-absent'), { status: 404 });
   await rejects(writer.setPayload(name, { points: [99], payload: { a: 1 } }), { status: 404 });
   await rejects(writer.createCollection(name, { vectors: { size: 2, distance: 'Euclid' } }), { status: 409 });
   await rejects(reader.query(name, { limit: 0 }), { status: 422 });
-  await rejects(writer.createSnapshot(name), { status: 501 });
+  await rejects(writer.createFullSnapshot(), { status: 501 });
 });

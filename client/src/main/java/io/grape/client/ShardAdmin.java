@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.client.admin.Rebalance;
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
@@ -31,6 +32,13 @@ public final class ShardAdmin {
     /** Returns the client's cached shard table, which is refreshed in the background about once per second. */
     public ShardTable table() {
         return router.table();
+    }
+
+    /** Returns the number of a collection's points in the shards of one data group; 0 if it has been dropped. */
+    public long points(CollectionInfo collection, int groupId) {
+        return router.await(
+                        router.request().listCollections(collection.name()).toGroup(groupId), ReplyDecoder::pointCounts)
+                .getOrDefault(collection.id(), 0L);
     }
 
     /**

@@ -20,6 +20,15 @@ public record Principal(String name, Role role, List<String> collections) {
     /** Stands for a caller without a valid key or an open session. No key can have its name. */
     public static final Principal UNKNOWN = new Principal("(unknown)", Role.READ, List.of());
 
+    /** Starts the name of a collection that a restore is loading. */
+    public static final String STAGING_PREFIX = "_restoring-";
+
+    /** Starts the name of a collection that a restore has replaced, and is about to drop. */
+    public static final String REPLACED_PREFIX = "_replaced-";
+
+    /** In a name with one of these prefixes, precedes the name of the collection that is being restored. */
+    public static final char TARGET_SEPARATOR = '@';
+
     /** Copies the scope. */
     public Principal {
         collections = List.copyOf(collections);
@@ -36,14 +45,16 @@ public record Principal(String name, Role role, List<String> collections) {
         return !collections.contains("*");
     }
 
-    /** Returns whether the scope includes a name. */
+    /** Returns whether the scope includes a name. The temporary collections of a restore count as its target. */
     @HotPath
     public boolean mayAccess(String collection) {
+        boolean isTemporary = collection.startsWith(STAGING_PREFIX) || collection.startsWith(REPLACED_PREFIX);
+        int start = isTemporary ? collection.indexOf(TARGET_SEPARATOR) + 1 : 0;
         for (int i = 0; i < collections.size(); i++) {
             String pattern = collections.get(i);
             if (pattern.endsWith("*")
-                    ? collection.regionMatches(0, pattern, 0, pattern.length() - 1)
-                    : collection.equals(pattern)) {
+                    ? collection.regionMatches(start, pattern, 0, pattern.length() - 1)
+                    : collection.length() - start == pattern.length() && collection.startsWith(pattern, start)) {
                 return true;
             }
         }

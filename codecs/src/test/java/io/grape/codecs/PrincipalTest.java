@@ -7,6 +7,14 @@ import org.junit.jupiter.api.Test;
 
 class PrincipalTest {
     @Test
+    void temporaryCollectionsOfARestoreCountAsItsTarget() {
+        Principal shop = new Principal("shop", Role.ADMIN, List.of("films", "shop-*", "_*"));
+        assertThat(List.of("_restoring-0a@films", "_replaced-0a-7@shop-1")).allMatch(shop::mayAccess);
+        assertThat(List.of("a@films", "_restoring-0a@films2", "_restoring-0a@other@films", "_replaced-0a-7@"))
+                .noneMatch(shop::mayAccess);
+    }
+
+    @Test
     void scopeMatchesWholeNamesAndPrefixes() {
         Principal shop = new Principal("shop", Role.READ, List.of("films", "shop-*"));
         assertThat(List.of("films", "shop-", "shop-1")).allMatch(shop::mayAccess);

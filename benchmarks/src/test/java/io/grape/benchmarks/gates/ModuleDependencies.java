@@ -29,7 +29,7 @@ final class ModuleDependencies {
             Map.entry("node/cluster", Set.of("node/store")),
             Map.entry("node/server", Set.of("node/cluster", "transport")),
             Map.entry("node/runtime", Set.of("node/server", "client")),
-            Map.entry("node/gateway", Set.of("client")),
+            Map.entry("node/gateway", Set.of("client", "tools/backup")),
             Map.entry("node/cli", Set.of("node/runtime", "node/gateway", "tools/ingest", "tools/backup")),
             Map.entry("simulation", Set.of("node/cli")),
             Map.entry("benchmarks/testbed", Set.of("node/cli")),

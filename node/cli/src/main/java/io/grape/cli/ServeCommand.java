@@ -7,6 +7,7 @@ import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.JoinedConfig;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.node.config.QdrantVariables;
 import io.grape.raft.core.BootstrapPolicy;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -150,6 +151,8 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
         NodeConfig config = configure();
         OptionRules.of(spec)
                 .noEffectIf(config.members().size() == 1, "on a single node", "--unsafe-bootstrap-with-quorum");
+        QdrantVariables.warnings(config, System.getenv()).forEach(warning -> err().println("WARNING: " + warning));
+        err().flush();
         if (printConfig) {
             out().print(ConfigPrinter.print(config));
             out().flush();

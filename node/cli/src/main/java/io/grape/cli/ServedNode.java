@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,14 +38,18 @@ public final class ServedNode implements Host, AutoCloseable {
     private static final int GRPC_PORT = 6334;
 
     private final int nodeId;
+    private final Path snapshotDirectory;
+    private final long minFreeBytes;
     private final Authenticator keys;
     private final AuditLog audit = AuditLog.create(System::nanoTime);
     private volatile StatusPages pages;
     private volatile @Nullable GrapeNode node;
     private volatile CompletableFuture<Optional<Gateway>> gateway = CompletableFuture.completedFuture(Optional.empty());
 
-    private ServedNode(int nodeId, Authenticator keys) {
-        this.nodeId = nodeId;
+    private ServedNode(NodeConfig config, Authenticator keys) {
+        this.nodeId = config.nodeId();
+        this.snapshotDirectory = config.dataDirectory().resolve("snapshots");
+        this.minFreeBytes = (long) config.journal().minFreeMib() << 20;
         this.keys = keys;
         this.pages = StatusPages.starting(nodeId);
     }
@@ -57,7 +62,7 @@ public final class ServedNode implements Host, AutoCloseable {
     public static ServedNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
         checkExposure(config, config.bindEndpoint());
         ServedNode served =
-                new ServedNode(config.nodeId(), config.operation().security().openAuthenticator(AuditLog.disabled()));
+                new ServedNode(config, config.operation().security().openAuthenticator(AuditLog.disabled()));
         try {
             if (config.operation().http().enabled()) {
                 GatewaySettings settings = settings(config);
@@ -106,6 +111,7 @@ public final class ServedNode implements Host, AutoCloseable {
                 tls,
                 http.insecure() || config.operation().security().insecure(),
                 http.allowedHosts(),
+                http.allowedOrigins(),
                 GatewaySettings.Limits.defaults());
     }
 
@@ -159,6 +165,21 @@ public final class ServedNode implements Host, AutoCloseable {
         if (started != null && reason == ErrorCode.AUTHENTICATION_FAILED) {
             started.countAuthenticationFailure();
         }
+    }
+
+    @Override
+    public void onSnapshotOperation(Principal caller, String action, String target) {
+        audit.record(caller, action, target, ErrorCode.OK);
+    }
+
+    @Override
+    public Path snapshotDirectory() {
+        return snapshotDirectory;
+    }
+
+    @Override
+    public long minFreeBytes() {
+        return minFreeBytes;
     }
 
     @Override

@@ -75,6 +75,12 @@ public final class Gateway implements AutoCloseable {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "http.host: cannot resolve '" + settings.host() + "'");
         }
+        if (settings.allowedOrigins().contains("*") && !settings.insecure() && !requiresKeys) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "http.allowed-origins: with *, any web page could read and change all data; list the origins,"
+                            + " set GRAPE_SERVER_API_KEY, or pass --insecure (security.insecure)");
+        }
         if (!address.getAddress().isLoopbackAddress() && !settings.insecure() && !requiresKeys) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,

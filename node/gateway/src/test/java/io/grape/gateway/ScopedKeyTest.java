@@ -14,11 +14,14 @@ import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.http.Route;
 import io.grape.model.Point;
+import io.grape.model.json.Trees;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.Metric;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,6 +151,37 @@ class ScopedKeyTest {
                 .allSatisfy(attempt ->
                         assertThatThrownBy(attempt::run).hasMessageContaining("limited to the collections [mine*]"));
         tenant.updateAliases(AliasAction.create("mine-too", "mine"));
+    }
+
+    @Test
+    void recoveryNeedsBothTheSourceAndTheTargetInScope() throws IOException {
+        Path mine = snapshot(cluster.scopedKey(), "mine");
+        Path theirs = snapshot(cluster.key(Role.ADMIN), "theirs");
+        assertThat(List.of(
+                        recover("theirs", mine),
+                        recover("mine-copy", theirs),
+                        recover("mine-copy", theirs.resolveSibling("absent.snapshot")),
+                        recover("mine-copy", Files.copy(theirs, mine.resolveSibling("moved.snapshot"))),
+                        recover("mine-copy", Files.copy(mine, mine.getParent().resolveSibling("loose.snapshot"))),
+                        // The alias "inward" is out of scope.
+                        recover("mine", mine)))
+                .containsOnly(403);
+
+        assertThat(List.of(recover("mine-copy", mine), recover("mine-copy", mine))).containsOnly(200);
+        assertThat(tenant.on("mine-copy").count().points()).isEqualTo(1);
+        tenant.dropCollection("mine-copy");
+    }
+
+    private static Path snapshot(String key, String collection) {
+        String body = cluster.send(cluster.gateway(0), key, "POST", "/collections/" + collection + "/snapshots", "")
+                .body();
+        String name = Trees.fromJson(body).at("/result/name").asString();
+        return cluster.host(0).snapshotDirectory().resolve(collection).resolve(name);
+    }
+
+    private static int recover(String target, Path file) {
+        return send("PUT", "/collections/" + target + "/snapshots/recover", "{'location':'" + file.toUri() + "'}")
+                .statusCode();
     }
 
     @Test

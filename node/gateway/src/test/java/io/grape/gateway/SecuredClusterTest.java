@@ -6,6 +6,7 @@ import io.grape.codecs.Role;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.http.Route;
+import io.grape.model.json.Trees;
 import io.grape.node.GrapeNode;
 import io.grape.platform.testing.Wait;
 import io.grape.server.security.ApiKey;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(120)
@@ -54,6 +56,9 @@ class SecuredClusterTest {
         String request = route.method() + " " + route.path();
         if (request.matches("GET /(|healthz|livez|readyz|startupz|dashboard.*)")) {
             return null;
+        }
+        if (request.contains("{name}/snapshots")) {
+            return Role.ADMIN;
         }
         if (request.matches(
                 "GET (?!.*/rebalance).*|POST .*/(points|scroll|count|facet|explain|filter|(query|search|recommend|discover).*)")) {
@@ -85,7 +90,7 @@ class SecuredClusterTest {
             assertThat(status).as("%s", route).isNotIn(401, 403, 500);
             notImplemented += status == 501 ? 1 : 0;
         }
-        assertThat(notImplemented).isEqualTo(29);
+        assertThat(notImplemented).isEqualTo(20);
     }
 
     private static int status(Route route, String key) {
@@ -97,6 +102,26 @@ class SecuredClusterTest {
                         route.path().replaceAll("\\{\\w+}", "x"),
                         route.method().equals("GET") ? "" : "?")
                 .statusCode();
+    }
+
+    @Test
+    void clusterInformationShowsEveryMemberAndCountsEachPointOnce() {
+        Wait.until("node 0 to vote", () -> get("/cluster").at("/raft_info/is_voter").asBoolean());
+        assertThat(get("/cluster").get("peers").propertyNames()).containsExactly("0", "1", "2");
+        assertThat(get("/cluster").at("/raft_info/commit").asLong()).isPositive();
+        assertThat(get("/telemetry").at("/cluster/enabled").asBoolean()).isTrue();
+
+        cluster.send("PUT", "/collections/spread", "{}");
+        for (int id = 0; id < 10; id++) {
+            cluster.send("PUT", "/collections/spread/points", "{\"points\":[{\"id\":" + id + ",\"vector\":{}}]}");
+        }
+        JsonNode info = get("/collections/spread/cluster");
+        assertThat(info.get("remote_shards").size()).isEqualTo(2 * info.get("shard_count").asInt());
+        assertThat(info.findValues("points_count").stream().mapToInt(JsonNode::asInt).sum()).isEqualTo(10);
+    }
+
+    private static JsonNode get(String path) {
+        return Trees.fromJson(cluster.send("GET", path, "").body()).get("result");
     }
 
     @Test
@@ -147,6 +172,11 @@ class SecuredClusterTest {
             increment.run();
         }
         increment.run();
+        Wait.until(
+                "the stopped replicas to be reported",
+                () -> cluster.send(gateway, key, "GET", "/collections/c/cluster", "")
+                        .body()
+                        .contains("\"peer_id\":" + leader + ",\"state\":\"Dead\""));
         cluster.stop((leader + 2) % 3);
         assertThat(cluster.send(gateway, key, "GET", "/collections?timeout=1", "")
                         .statusCode())

@@ -140,6 +140,19 @@ public final class TestCluster implements AutoCloseable {
             public void onDenied(Principal caller, String request, ErrorCode reason) {}
 
             @Override
+            public void onSnapshotOperation(Principal caller, String action, String target) {}
+
+            @Override
+            public Path snapshotDirectory() {
+                return node(id).config().dataDirectory().resolve("snapshots");
+            }
+
+            @Override
+            public long minFreeBytes() {
+                return 0;
+            }
+
+            @Override
             public void onShed() {
                 node(id).countShedRead();
             }

@@ -55,6 +55,12 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     }
 
     @Override
+    public boolean isVoter(int groupId) {
+        HostedGroup group = groups.get(groupId);
+        return group != null && group.status().isVoter() && group.status().isParticipating();
+    }
+
+    @Override
     public ReplicaRole localRole(int groupId) {
         HostedGroup group = groups.get(groupId);
         if (group == null || (!groups.isMember(groupId) && !group.status().isLeader())) {

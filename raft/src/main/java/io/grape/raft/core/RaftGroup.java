@@ -477,6 +477,11 @@ public final class RaftGroup {
         return state.incarnations.mayParticipate();
     }
 
+    /** Returns whether this replica is a voter in the latest membership. */
+    public boolean isVoter() {
+        return state.membership().isVoter(state.config.nodeId());
+    }
+
     /** Returns the current role. */
     public Role role() {
         return state.role;

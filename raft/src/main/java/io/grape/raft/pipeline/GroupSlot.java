@@ -99,6 +99,7 @@ public final class GroupSlot implements ReadGate {
      */
     @HotPath
     boolean publish() {
+        status.updateVoter(group.isVoter());
         status.updateParticipation(group.isParticipating());
         if (status.term() != group.term()
                 || status.leaderNodeId() != group.leaderNodeId()

@@ -12,6 +12,7 @@ public final class GroupStatus {
     private volatile long term;
     private volatile boolean leader;
     private volatile boolean participating;
+    private volatile boolean voter;
     private volatile long readyIndex = Long.MAX_VALUE;
     private volatile long lastIndex;
     private volatile long durableIndex;
@@ -44,6 +45,11 @@ public final class GroupStatus {
     /** See {@link io.grape.raft.core.RaftGroup#isParticipating}. */
     public boolean isParticipating() {
         return participating;
+    }
+
+    /** Returns whether this node is a voter in the group's latest membership. */
+    public boolean isVoter() {
+        return voter;
     }
 
     /** Returns the last index of the local log. */
@@ -81,6 +87,13 @@ public final class GroupStatus {
     void updateParticipation(boolean isParticipating) {
         if (isParticipating != participating) {
             participating = isParticipating;
+        }
+    }
+
+    @HotPath
+    void updateVoter(boolean isVoter) {
+        if (isVoter != voter) {
+            voter = isVoter;
         }
     }
 

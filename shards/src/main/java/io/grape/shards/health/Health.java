@@ -123,6 +123,14 @@ public final class Health {
         return worst(byGroup.values().stream().map(findings -> findings.filter(applies)));
     }
 
+    /** Returns the problems of one node's replica of a group. */
+    public List<Problem> ofReplica(int groupId, int nodeId) {
+        Findings findings = byGroup.get(groupId);
+        return findings == null
+                ? List.of()
+                : findings.filter(problem -> problem.nodeId() == nodeId).problems();
+    }
+
     /** Returns the health of the shards that a group owns, apart from migrations. */
     public ShardHealth ofShardsIn(int groupId) {
         return switch (ofGroup(groupId)) {

@@ -33,6 +33,11 @@ public interface ShardView {
         return ReplicaRole.NONE;
     }
 
+    /** Returns whether this node has a vote in a group. */
+    default boolean isVoter(int groupId) {
+        return false;
+    }
+
     /** A node's role in a group. */
     enum ReplicaRole {
         /** The node is the group's leader. */

@@ -29,11 +29,14 @@ record DecodedRow(PointId id, long version, Map<Integer, ByteBuffer> values) {
     private static final int DIGEST_OFFSET = 32;
     private static final int VALUE_HEADER_BYTES = 12;
 
+    /** More than there are column ids. Bounds the memory that a forged row takes. */
+    private static final int MAX_VALUES = 1 << 16;
+
     /** Decodes a row. Fails with {@code DATA_CORRUPT} unless encoding it again reproduces every length and checksum. */
     static DecodedRow of(EncodedRow row) {
         ByteBuffer bytes = row.bytes().order(ByteOrder.LITTLE_ENDIAN);
         Map<Integer, ByteBuffer> values = new LinkedHashMap<>();
-        for (int header = HEADER_BYTES; header + VALUE_HEADER_BYTES <= bytes.limit(); ) {
+        for (int header = HEADER_BYTES; header + VALUE_HEADER_BYTES <= bytes.limit() && values.size() < MAX_VALUES; ) {
             int start = header + VALUE_HEADER_BYTES;
             int length = Math.clamp(bytes.getInt(header + Integer.BYTES), 0, bytes.limit() - start);
             values.put(bytes.getInt(header), bytes.slice(start, length));

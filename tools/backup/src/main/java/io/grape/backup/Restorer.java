@@ -1,5 +1,9 @@
 package io.grape.backup;
 
+import static io.grape.codecs.Principal.REPLACED_PREFIX;
+import static io.grape.codecs.Principal.STAGING_PREFIX;
+import static io.grape.codecs.Principal.TARGET_SEPARATOR;
+
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Restores collections into a running cluster. They are loaded under staging names and renamed once all are complete.
@@ -23,14 +28,14 @@ import java.util.TreeSet;
  * so it is repeated if its outcome is unknown. Not thread-safe.
  */
 final class Restorer {
-    private static final String STAGING_PREFIX = "_restoring-";
-    private static final String REPLACED_PREFIX = "_replaced-";
+    private static final int MAX_APPENDED_CHARS = Names.MAX_COLLECTION_CHARS - 40;
 
     /** One chunk is read while another is written. More would only queue in the leaders. */
     private static final int CONCURRENT_CHUNKS = 2;
 
     private final GrapeClient client;
-    private final BackupRepository repository;
+    private final Function<Manifest.Range, List<EncodedRow>> source;
+    private final String runner;
     private final boolean mayOverwrite;
     private final BackupListener listener;
     private final Retries retries;
@@ -42,15 +47,27 @@ final class Restorer {
             boolean mayOverwrite,
             BackupListener listener,
             Retries retries) {
+        this(client, repository::read, "", mayOverwrite, listener, retries);
+    }
+
+    /** @param runner restores with different runners do not drop each other's staging collections */
+    Restorer(
+            GrapeClient client,
+            Function<Manifest.Range, List<EncodedRow>> source,
+            String runner,
+            boolean mayOverwrite,
+            BackupListener listener,
+            Retries retries) {
         this.client = client;
-        this.repository = repository;
+        this.source = source;
+        this.runner = runner;
         this.mayOverwrite = mayOverwrite;
         this.listener = listener;
         this.retries = retries;
     }
 
     static boolean isStagingName(String name) {
-        return name.matches(STAGING_PREFIX + "[0-9a-f]{16}");
+        return name.matches(STAGING_PREFIX + "[0-9a-f]{16}(?s:" + TARGET_SEPARATOR + ".+)?");
     }
 
     /**
@@ -83,14 +100,15 @@ final class Restorer {
                     failure.code(),
                     failure.getMessage()
                             + ". Some collections may have been restored, and their previous contents renamed to "
-                            + REPLACED_PREFIX + "*; repeat the restore with --overwrite",
+                            + REPLACED_PREFIX + "*; repeat the restore" + (mayOverwrite ? "" : " with --overwrite"),
                     failure);
         }
     }
 
     /** The name is predictable, so that a repeated restore removes what an interrupted one left. */
     private CollectionInfo createStaging(Manifest.Entry entry) {
-        String name = STAGING_PREFIX + hashOfName(entry);
+        String target = entry.definition().name();
+        String name = temporaryName(STAGING_PREFIX + hash(runner + target), target);
         client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
         return client.createNewCollection(name, entry.definition().schema().withoutExpiry());
     }
@@ -119,8 +137,15 @@ final class Restorer {
         }
     }
 
-    private static String hashOfName(Manifest.Entry entry) {
-        return "%016x".formatted(Names.hash(entry.definition().name()));
+    private static String hash(String name) {
+        return "%016x".formatted(Names.hash(name));
+    }
+
+    /** Appends the target's name if it fits, so that a key that is limited to the target may use the collection. */
+    private static String temporaryName(String stem, String target) {
+        return target.codePointCount(0, target.length()) <= MAX_APPENDED_CHARS
+                ? stem + TARGET_SEPARATOR + target
+                : stem;
     }
 
     private void checkNames(List<Manifest.Entry> entries) {
@@ -153,7 +178,7 @@ final class Restorer {
             for (Manifest.Range range : entry.ranges()) {
                 tasks.submit(() -> {
                     List<EncodedRow> rows = Rows.renumberColumns(
-                            repository.read(range), entry.definition().schema(), target.schema());
+                            source.apply(range), entry.definition().schema(), target.schema());
                     retries.run(() -> client.bulk().rows(target).write(rows));
                     return range;
                 });
@@ -192,19 +217,18 @@ final class Restorer {
         List<CollectionInfo> replaced = new ArrayList<>();
         for (int i = 0; i < entries.size(); i++) {
             String name = entries.get(i).definition().name();
-            String prefix = REPLACED_PREFIX + hashOfName(entries.get(i)) + "-";
+            String prefix = REPLACED_PREFIX + hash(name) + "-";
             Set<String> aliases = new TreeSet<>(entries.get(i).definition().aliases());
             for (CollectionInfo old : existing) {
                 // A collection with the prefix was renamed by an earlier restore that was interrupted.
                 if (old.name().equals(name) || (old.name().startsWith(prefix) && !restoredNames.contains(old.name()))) {
-                    replaced.add(retries.get(() -> client.on(old).rename(prefix + old.id())));
+                    replaced.add(retries.get(() -> client.on(old).rename(temporaryName(prefix + old.id(), name))));
                     old.aliases().stream()
                             .filter(alias -> !restoredNames.contains(alias))
                             .forEach(aliases::add);
                 }
             }
-            CollectionInfo restored = staged.get(i);
-            retries.run(() -> client.on(restored).rename(name));
+            takeName(staged.get(i), name, existing);
             if (!aliases.isEmpty()) {
                 retries.run(() -> client.updateAliases(aliases.stream()
                         .map(alias -> AliasAction.create(alias, name))
@@ -212,5 +236,21 @@ final class Restorer {
             }
         }
         replaced.forEach(old -> retries.run(() -> dropIfPresent(old)));
+    }
+
+    /** If the restored collection cannot take the name, returns it to the collection that had it. */
+    private void takeName(CollectionInfo restored, String name, List<CollectionInfo> existing) {
+        try {
+            retries.run(() -> client.on(restored).rename(name));
+        } catch (GrapeException failure) {
+            try {
+                existing.stream()
+                        .filter(old -> old.name().equals(name))
+                        .forEach(old -> client.on(old).rename(name));
+            } catch (GrapeException alsoFailed) {
+                failure.addSuppressed(alsoFailed);
+            }
+            throw failure;
+        }
     }
 }

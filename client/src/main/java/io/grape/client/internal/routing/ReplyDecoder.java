@@ -92,6 +92,18 @@ public final class ReplyDecoder {
         return new Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }
 
+    /** Decodes a data group's listing, which has no definitions, as numbers of points by collection id. */
+    public static Map<Integer, Long> pointCounts(DirectBuffer buffer, int offset, List<Position> positions) {
+        CollectionsReplyDecoder reply =
+                new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        Map<Integer, Long> counts = new HashMap<>();
+        for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
+            counts.put(entry.collectionId(), entry.points());
+            entry.skipDefinition();
+        }
+        return counts;
+    }
+
     public static Rebalance rebalance(DirectBuffer buffer, int offset, List<Position> positions) {
         RebalanceReplyDecoder reply =
                 new RebalanceReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());

@@ -3,6 +3,7 @@ package io.grape.gateway.core;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +19,19 @@ public final class Backend implements AutoCloseable {
     /** The product name in the handshake. */
     public static final String TITLE = "grape - vector search engine";
 
+    /** Keeps a snapshot from taking the node to the point where it rejects writes. */
+    private static final long SNAPSHOT_HEADROOM_BYTES = 256L << 20;
+
     private final Host host;
     private final Admission admission;
     private final SharedClient client;
+    private final SnapshotJobs snapshotJobs = new SnapshotJobs();
+    private @Nullable SnapshotDirectory snapshotDirectory;
 
     /** Creates a backend without connecting. */
     public Backend(Host host, GatewaySettings.Limits limits) {
         this.host = host;
-        this.client = new SharedClient(host);
+        this.client = new SharedClient(host, (caller, view) -> new Operations(this, caller, view));
         this.admission = new Admission(limits, System::nanoTime, () -> host.onShed());
     }
 
@@ -81,7 +87,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    private ApiException forbid(Principal caller, String request, String reason) {
+    ApiException forbid(Principal caller, String request, String reason) {
         host.onDenied(caller, request, ErrorCode.FORBIDDEN);
         return new ApiException(403, "Forbidden: " + reason);
     }
@@ -99,8 +105,22 @@ public final class Backend implements AutoCloseable {
         return client.view(caller, key);
     }
 
+    SnapshotJobs snapshotJobs() {
+        return snapshotJobs;
+    }
+
+    /** Opens the directory on first use, when the node has locked its data directory. */
+    synchronized SnapshotDirectory snapshotDirectory() throws IOException {
+        if (snapshotDirectory == null) {
+            snapshotDirectory =
+                    SnapshotDirectory.open(host.snapshotDirectory(), host.minFreeBytes() + SNAPSHOT_HEADROOM_BYTES);
+        }
+        return snapshotDirectory;
+    }
+
     @Override
     public void close() {
+        snapshotJobs.close();
         client.close();
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls certificate for both servers, or null for plain text
  * @param insecure whether to listen beyond loopback even without authentication
  * @param allowedHosts further names under which browsers may reach a node without authentication
+ * @param allowedOrigins other origins whose pages may call the HTTP server, or {@code *} for all
  * @param limits bounds on requests
  */
 public record GatewaySettings(
@@ -23,6 +24,7 @@ public record GatewaySettings(
         @Nullable KeyManager tls,
         boolean insecure,
         List<String> allowedHosts,
+        List<String> allowedOrigins,
         Limits limits) {
     /**
      * Bounds on requests.
@@ -43,17 +45,17 @@ public record GatewaySettings(
 
     /** Returns settings for plain text on free loopback ports. */
     public static GatewaySettings loopback() {
-        return new GatewaySettings("127.0.0.1", 0, 0, null, false, List.of(), Limits.defaults());
+        return new GatewaySettings("127.0.0.1", 0, 0, null, false, List.of(), List.of(), Limits.defaults());
     }
 
     /** Returns a copy with the given certificate. */
     public GatewaySettings withTls(KeyManager value) {
-        return new GatewaySettings(host, httpPort, grpcPort, value, insecure, allowedHosts, limits);
+        return new GatewaySettings(host, httpPort, grpcPort, value, insecure, allowedHosts, allowedOrigins, limits);
     }
 
     /** Returns a copy with the given limits. */
     public GatewaySettings withLimits(Limits value) {
-        return new GatewaySettings(host, httpPort, grpcPort, tls, insecure, allowedHosts, value);
+        return new GatewaySettings(host, httpPort, grpcPort, tls, insecure, allowedHosts, allowedOrigins, value);
     }
 
     /** Returns the URL of a server that is bound to the given port. */

@@ -4,6 +4,7 @@ import io.grape.client.ClientConfig;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.health.ShardView;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The node that runs a gateway. Implementations are thread-safe, and are called while the node is still starting. */
@@ -41,6 +42,15 @@ public interface Host {
      * @param request the HTTP method and path, or the gRPC method
      */
     void onDenied(Principal caller, String request, ErrorCode reason);
+
+    /** Audits an operation on the snapshot directory that has succeeded. */
+    void onSnapshotOperation(Principal caller, String action, String target);
+
+    /** Returns the directory for collection snapshots, which need not exist. */
+    Path snapshotDirectory();
+
+    /** Returns the free disk space below which the node rejects writes. */
+    long minFreeBytes();
 
     /** Counts a read that the gateway rejected because of overload. */
     void onShed();

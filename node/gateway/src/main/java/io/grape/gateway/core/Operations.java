@@ -5,6 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
@@ -23,9 +24,13 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Operations {
     private final GrapeClient client;
     private final Host host;
+    private final Backend backend;
+    private final Principal caller;
 
-    Operations(GrapeClient client, Host host) {
-        this.host = host;
+    Operations(Backend backend, Principal caller, GrapeClient client) {
+        this.backend = backend;
+        this.caller = caller;
+        this.host = backend.host();
         this.client = client;
     }
 
@@ -43,6 +48,16 @@ public final class Operations {
     public CollectionClient collection(String name, @Nullable Duration timeout) {
         Names.checkCollection(name);
         return timeout == null ? client.on(name) : client.on(name).withTimeout(timeout);
+    }
+
+    /** Returns this node's snapshots of a collection. The request must have been authorized for the admin role. */
+    public SnapshotOperations snapshots(String name) {
+        return SnapshotOperations.of(backend, caller, client, name);
+    }
+
+    /** Returns this node's view of the cluster. */
+    public ClusterDescription cluster() {
+        return new ClusterDescription(client, host.nodeId(), host.shards());
     }
 
     /** Returns whether a collection or an alias has the name. */

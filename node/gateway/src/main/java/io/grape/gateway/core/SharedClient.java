@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +30,13 @@ final class SharedClient implements AutoCloseable {
     private record Caller(Principal principal, String key) {}
 
     private final Host host;
+    private final BiFunction<Principal, GrapeClient, Operations> newView;
     private final Map<Caller, Operations> views = new ConcurrentHashMap<>();
     private @Nullable GrapeClient client;
     private boolean isClosed;
 
-    SharedClient(Host host) {
+    SharedClient(Host host, BiFunction<Principal, GrapeClient, Operations> newView) {
+        this.newView = newView;
         this.host = host;
     }
 
@@ -56,7 +59,7 @@ final class SharedClient implements AutoCloseable {
             views.clear();
         }
         GrapeClient view = key.length == 0 ? client : client.withCredentials(key);
-        return views.computeIfAbsent(caller, _ -> new Operations(view, host));
+        return views.computeIfAbsent(caller, _ -> newView.apply(caller.principal(), view));
     }
 
     private GrapeClient connect(byte[] key) {

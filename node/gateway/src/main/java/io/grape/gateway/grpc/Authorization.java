@@ -19,6 +19,9 @@ record Authorization(Backend backend, Role required) implements ServerIntercepto
     private static final List<String> COLLECTION_SERVICES =
             List.of("qdrant.Collections/", "qdrant.Points/", "grape.v1.Updates/", "grape.v1.Expiry/", "grpc.reflection.");
 
+    private static final List<String> COLLECTION_METHODS =
+            List.of("qdrant.Snapshots/Create", "qdrant.Snapshots/List", "qdrant.Snapshots/Delete");
+
     static String key(Metadata headers) {
         return Backend.key(headers.get(API_KEY), headers.get(AUTHORIZATION));
     }
@@ -28,8 +31,9 @@ record Authorization(Backend backend, Role required) implements ServerIntercepto
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         try {
             String method = call.getMethodDescriptor().getFullMethodName();
-            backend.authorize(
-                    key(headers), required, COLLECTION_SERVICES.stream().anyMatch(method::startsWith), method);
+            boolean allowsScopedKeys = COLLECTION_SERVICES.stream().anyMatch(method::startsWith)
+                    || COLLECTION_METHODS.contains(method);
+            backend.authorize(key(headers), required, allowsScopedKeys, method);
         } catch (ApiException ex) {
             Failures.close(call, ex);
             return new ServerCall.Listener<>() {};

@@ -30,6 +30,10 @@ final class CollectionMethods {
                         CollectionsGrpc.getListShardKeysMethod(),
                         Role.READ,
                         call -> call.reply(ShardKeyOperations.list(call.collection()))),
+                Rpc.of(
+                        CollectionsGrpc.getCollectionClusterInfoMethod(),
+                        Role.READ,
+                        call -> call.reply(call.operations().cluster().of(call.collectionName()))),
                 Rpc.of(CollectionsGrpc.getCreateShardKeyMethod(), Role.WRITE, CollectionMethods::createShardKey),
                 Rpc.of(CollectionsGrpc.getDeleteShardKeyMethod(), Role.WRITE, CollectionMethods::deleteShardKey),
                 Rpc.of(CollectionsGrpc.getCreateMethod(), Role.ADMIN, CollectionMethods::create),

@@ -132,7 +132,7 @@ final class RestNames {
             return NullNode.getInstance();
         }
         return Trees.scalar(
-                type.equals("Distance")
+                type.equals("Distance") || type.equals("ReplicaState")
                         ? name
                         : name.replace("FieldType", "")
                                 .replaceAll("(?<=[a-z])(?=[A-Z])", "_")

@@ -59,10 +59,10 @@ final class Services extends HandlerRegistry {
         }));
         // Qdrant's files define the health service too, and reflection rejects a second definition.
         methods.add(Rpc.of(HealthGrpc.getCheckMethod(), null, this::checkHealth));
-        SnapshotsGrpc.getServiceDescriptor()
-                .getMethods()
-                .forEach(stub -> methods.add(unsupported(stub, "use 'grape backup'")));
-        methods.add(unsupported(CollectionsGrpc.getCollectionClusterInfoMethod(), "use grape.v1.Cluster/GetShards"));
+        methods.addAll(SnapshotMethods.all());
+        SnapshotsGrpc.getServiceDescriptor().getMethods().stream()
+                .filter(stub -> stub.getFullMethodName().endsWith("Full"))
+                .forEach(stub -> methods.add(unsupported(stub, "use collection snapshots or 'grape backup'")));
         methods.add(unsupported(
                 CollectionsGrpc.getUpdateCollectionClusterSetupMethod(), "use grape.v1.Cluster/RunRebalance"));
         return methods;

@@ -1,6 +1,9 @@
 package io.grape.gateway.http;
 
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.SnapshotOperations;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -22,6 +25,12 @@ public interface Call {
 
     /** Returns access to the cluster with the caller's key. */
     Operations operations();
+
+    /** Like {@link Operations#snapshots}, but leaves the body unread, and takes no share of the request limits. */
+    SnapshotOperations snapshots(String collection);
+
+    /** Streams a field of a multipart body, to which the size limit does not apply. Excludes {@link #body}. */
+    void receiveFile(String field, OutputStream out) throws IOException;
 
     /** Waits until the heap has space for a result of the given estimated size. */
     void reserve(long heapBytes);

@@ -7,10 +7,12 @@ import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.DecodedSize;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.SnapshotOperations;
 import io.grape.model.Checks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -128,6 +130,8 @@ final class Dispatcher extends Handler.Abstract {
                 Reply reply = reply();
                 slowClients.start(connection);
                 setHeaders(response, reply);
+                browsers.corsHeaders(request.getHeaders().get(HttpHeader.ORIGIN))
+                        .forEach(response.getHeaders()::put);
                 ReplyStream out = new ReplyStream(response, bytes -> slowClients.onTransferred(connection, bytes));
                 reply.body().writeTo(out);
                 out.finish();
@@ -151,6 +155,11 @@ final class Dispatcher extends Handler.Abstract {
             browsers.check(
                     Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), ""),
                     request.getHeaders().get(HttpHeader.ORIGIN));
+            // A preflight request carries no API key.
+            if (request.getMethod().equals("OPTIONS")
+                    && browsers.allowsOrigin(request.getHeaders().get(HttpHeader.ORIGIN))) {
+                return BrowserPolicy.preflight(request.getHeaders().get("Access-Control-Request-Headers"));
+            }
             String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
             String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
             segments = Router.segments(path);
@@ -278,6 +287,24 @@ final class Dispatcher extends Handler.Abstract {
                 operations = backend.operations(key);
             }
             return operations;
+        }
+
+        @Override
+        public SnapshotOperations snapshots(String collection) {
+            return backend.operations(key).snapshots(collection);
+        }
+
+        @Override
+        public void receiveFile(String field, OutputStream out) throws IOException {
+            // Without a size limit, a small compressed body could fill the disk.
+            String encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
+            if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
+                throw new ApiException(415, "Payload error: an upload cannot have a content encoding; send it as it is");
+            }
+            String type = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.CONTENT_TYPE), "");
+            slowClients.start(connection);
+            new FormFile(field).copy(type, input, out, bytes -> slowClients.onTransferred(connection, bytes));
+            slowClients.suspend(connection);
         }
 
         @Override

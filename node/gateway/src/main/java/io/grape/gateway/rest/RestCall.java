@@ -41,7 +41,8 @@ final class RestCall {
     private final boolean isAtomic;
     private final @Nullable Duration timeout;
 
-    private RestCall(Call call) {
+    /** Validates the shared query parameters. */
+    RestCall(Call call) {
         this.call = call;
         // A read that ignored the key would return the points of other tenants.
         if (call.queryNames().contains("shard_key")) {

@@ -7,7 +7,9 @@ import io.grape.gateway.http.Reply;
 import io.grape.gateway.http.Route;
 import io.grape.model.json.Trees;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Assembles Qdrant's REST API with the node's probes, metrics and status pages. */
@@ -21,6 +23,8 @@ public final class RestRoutes {
                         CollectionRoutes.all(),
                         WriteRoutes.all(),
                         ReadRoutes.all(),
+                        SnapshotRoutes.all(),
+                        new ClusterRoutes(host, Instant.now(), UUID.randomUUID()).all(),
                         UnsupportedRoutes.all())
                 .flatMap(List::stream)
                 .toList();

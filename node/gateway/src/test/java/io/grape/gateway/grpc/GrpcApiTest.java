@@ -48,7 +48,7 @@ class GrpcApiTest {
                 .filteredOn(rpc -> rpc.name().startsWith("qdrant."))
                 .hasSize(51);
         try (TextClient client = new TextClient(TestCluster.shared().gateway(0))) {
-            assertThat(remaining).hasSize(8).allSatisfy(rpc -> {
+            assertThat(remaining).hasSize(4).allSatisfy(rpc -> {
                 Status status = client.status(rpc, new byte[0]);
                 assertThat(status.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
                 assertThat(status.getDescription()).contains(rpc.name() + "; ");

@@ -165,7 +165,7 @@ class GrpcLimitsTest {
     void occupiedPortIsReported() {
         int port = TestCluster.shared().gateway(0).grpcPort();
         GatewaySettings settings =
-                new GatewaySettings("127.0.0.1", 0, port, null, false, List.of(), GatewaySettings.Limits.defaults());
+                new GatewaySettings("127.0.0.1", 0, port, null, false, List.of(), List.of(), GatewaySettings.Limits.defaults());
 
         assertThatThrownBy(() -> Gateway.start(settings, TestCluster.shared().host(0)))
                 .hasMessageContainingAll(":" + port, "--grpc-port");

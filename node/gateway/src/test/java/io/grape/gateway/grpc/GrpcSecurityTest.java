@@ -118,11 +118,11 @@ class GrpcSecurityTest {
     }
 
     private static Role required(String method) {
-        if (method.matches(".*(Rebalance|FieldIndex|VectorName)")) {
+        if (method.matches(".*(Rebalance|FieldIndex|VectorName|Snapshots/.*)")) {
             return Role.ADMIN;
         }
         if (method.matches(
-                ".*/(Get|List|Query|Search|Recommend|Discover|Scroll|Count|Facet|CollectionExists|.*Check).*")) {
+                ".*/(Get|List|Query|Search|Recommend|Discover|Scroll|Count|Facet|CollectionExists|CollectionClusterInfo|.*Check).*")) {
             return Role.READ;
         }
         return method.matches(".*(Points|Updates)/.*|.*ShardKey") ? Role.WRITE : Role.ADMIN;

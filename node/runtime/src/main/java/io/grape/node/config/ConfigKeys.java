@@ -437,6 +437,12 @@ public final class ConfigKeys {
                     "Domain names under which a node without API keys accepts HTTP requests",
                     config -> config.operation().http().allowedHosts()),
             new ConfigKey(
+                    "http",
+                    "allowed-origins",
+                    "list of origins",
+                    "Other origins whose web pages may call the REST API (CORS), such as https://app.example.org",
+                    config -> config.operation().http().allowedOrigins()),
+            new ConfigKey(
                     "security",
                     "keys-file",
                     FILE,

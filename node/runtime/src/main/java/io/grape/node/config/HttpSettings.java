@@ -12,6 +12,7 @@ import java.util.List;
  * @param plainText whether the servers use plain text even though the node has a certificate
  * @param insecure whether to listen beyond loopback even without API keys
  * @param allowedHosts further host names under which the HTTP server may be addressed
+ * @param allowedOrigins other origins whose web pages may call the HTTP server, or {@code *} for all
  */
 public record HttpSettings(
         boolean enabled,
@@ -20,7 +21,8 @@ public record HttpSettings(
         int grpcPort,
         boolean plainText,
         boolean insecure,
-        List<String> allowedHosts) {
+        List<String> allowedHosts,
+        List<String> allowedOrigins) {
     /** Selects Qdrant's port if the node has the default UDP port, and otherwise a free one. */
     public static final int AUTOMATIC = -1;
 
@@ -35,6 +37,13 @@ public record HttpSettings(
         }
 
         allowedHosts = List.copyOf(allowedHosts);
+        allowedOrigins = List.copyOf(allowedOrigins);
+        for (String origin : allowedOrigins) {
+            if (!origin.matches("\\*|[A-Za-z][A-Za-z0-9+.-]*://[\\w.:\\[\\]-]+")) {
+                throw NodeConfig.invalid("http.allowed-origins: '" + origin
+                        + "' must be * or an origin without a path, such as https://app.example.org:8443");
+            }
+        }
     }
 
     private static void checkPort(String key, int port) {
@@ -45,11 +54,11 @@ public record HttpSettings(
 
     /** Returns settings for plain text on loopback. */
     public static HttpSettings defaults() {
-        return new HttpSettings(true, LOOPBACK, AUTOMATIC, AUTOMATIC, false, false, List.of());
+        return new HttpSettings(true, LOOPBACK, AUTOMATIC, AUTOMATIC, false, false, List.of(), List.of());
     }
 
     /** Returns settings without servers. */
     public static HttpSettings disabled() {
-        return new HttpSettings(false, LOOPBACK, AUTOMATIC, AUTOMATIC, false, false, List.of());
+        return new HttpSettings(false, LOOPBACK, AUTOMATIC, AUTOMATIC, false, false, List.of(), List.of());
     }
 }

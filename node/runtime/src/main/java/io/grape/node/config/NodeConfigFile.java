@@ -47,13 +47,13 @@ public final class NodeConfigFile {
 
     private final Map<String, Map<String, @Nullable Object>> root;
     private final Path baseDirectory;
-    private final @Nullable ServerKey serverKey;
+    private final Map<String, String> variables;
 
     private NodeConfigFile(
-            Map<String, Map<String, @Nullable Object>> root, Path baseDirectory, @Nullable ServerKey serverKey) {
+            Map<String, Map<String, @Nullable Object>> root, Path baseDirectory, Map<String, String> variables) {
         this.root = root;
         this.baseDirectory = baseDirectory;
-        this.serverKey = serverKey;
+        this.variables = variables;
     }
 
     /**
@@ -105,7 +105,7 @@ public final class NodeConfigFile {
         sections.put("data", new HashMap<>(Map.of("directory", dataDirectory.toString())));
 
         applyEnvironment(sections, environment);
-        return new NodeConfigFile(sections, Path.of(""), ServerKey.from(environment)).build(endpoint);
+        return new NodeConfigFile(sections, Path.of(""), environment).build(endpoint);
     }
 
     /** Like {@link #single(Path, String, Map)}, on loopback. */
@@ -125,7 +125,7 @@ public final class NodeConfigFile {
      * @param environment variables; those that start with {@code GRAPE_} and a section name must match a key
      */
     public static NodeConfig parse(String yaml, Path baseDirectory, Map<String, String> environment) {
-        return new NodeConfigFile(sections(yaml, environment), baseDirectory, ServerKey.from(environment))
+        return new NodeConfigFile(sections(yaml, environment), baseDirectory, environment)
                 .build(DEFAULT_ENDPOINT);
     }
 
@@ -223,7 +223,7 @@ public final class NodeConfigFile {
         if (hasEffect) {
             return;
         }
-        NodeConfig defaults = new NodeConfigFile(Map.of(), baseDirectory, null).read(DEFAULT_ENDPOINT);
+        NodeConfig defaults = new NodeConfigFile(Map.of(), baseDirectory, Map.of()).read(DEFAULT_ENDPOINT);
         for (ConfigKey key : ConfigKeys.ALL) {
             if (key.fullName().startsWith(keyPrefix)
                     && !key.name().equals("enabled")
@@ -345,14 +345,21 @@ public final class NodeConfigFile {
         if (!(orElse(value("http", "allowed-hosts"), List.of()) instanceof List<?> hosts)) {
             throw NodeConfig.invalid("http.allowed-hosts: must be a list of host names");
         }
+        if (!(orElse(value("http", "allowed-origins"), List.of()) instanceof List<?> origins)) {
+            throw NodeConfig.invalid("http.allowed-origins: must be a list, such as [\"https://app.example.org\"]");
+        }
+        boolean isEnabled = flag("http", "enabled", defaults.enabled());
+        Map<String, String> fallbacks = isEnabled ? variables : Map.of();
         return new HttpSettings(
-                flag("http", "enabled", defaults.enabled()),
+                isEnabled,
                 String.valueOf(orElse(value("http", "host"), defaults.host())),
-                integer("http", "port", defaults.port()),
-                integer("http", "grpc-port", defaults.grpcPort()),
+                QdrantVariables.port(integer("http", "port", defaults.port()), QdrantVariables.HTTP_PORT, fallbacks),
+                QdrantVariables.port(
+                        integer("http", "grpc-port", defaults.grpcPort()), QdrantVariables.GRPC_PORT, fallbacks),
                 flag("http", "plain-text", defaults.plainText()),
                 flag("http", "insecure", defaults.insecure()),
-                hosts.stream().map(String::valueOf).toList());
+                hosts.stream().map(String::valueOf).toList(),
+                origins.stream().map(String::valueOf).toList());
     }
 
     private BalanceSettings balance() {
@@ -366,7 +373,7 @@ public final class NodeConfigFile {
     private SecuritySettings security() {
         return new SecuritySettings(
                 file("security", "keys-file"),
-                serverKey,
+                ServerKey.from(variables),
                 integer("security", "failures-per-s", SecuritySettings.none().failuresPerSecond()),
                 tls(),
                 flag("security", "insecure", false));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Client and peer authentication settings.
  *
  * @param keysFile file of hashed API keys, or null
- * @param serverKey a further admin key, or null; without it and a key file, all clients have full access
+ * @param serverKey the keys from the environment, or null; without them and a key file, all clients have full access
  * @param failuresPerSecond maximum authentication failures per second that receive a response
  * @param tls the certificate, key and CA of all listeners, or null for plain text without peer authentication
  * @param insecure whether any port may listen beyond loopback without API keys or TLS

@@ -11,72 +11,96 @@ import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An admin API key that the operator chose and passed in the environment. It is not a configuration key, so that it is
- * never parsed as YAML, printed, saved or sent to a joining node. Immutable.
+ * The admin key, the read-only key, or both, that the operator passed in the environment. They are not configuration
+ * keys, so that they are never parsed as YAML, printed, saved or sent to a joining node. Immutable.
  */
 public final class ServerKey {
-    /** The environment variable that holds the key. */
+    /** The environment variable that holds the admin key. */
     public static final String VARIABLE = "GRAPE_SERVER_API_KEY";
 
-    /** No key in a key file can have this name. */
+    /** Qdrant's variable for the admin key, which applies unless {@link #VARIABLE} is set. */
+    public static final String QDRANT_VARIABLE = "QDRANT__SERVICE__API_KEY";
+
+    /** Qdrant's variable for a key with the read role. */
+    public static final String QDRANT_READ_ONLY_VARIABLE = "QDRANT__SERVICE__READ_ONLY_API_KEY";
+
+    // No key in a key file can have these names.
     private static final Principal PRINCIPAL = new Principal("(server)", Role.ADMIN);
+    private static final Principal READER = new Principal("(server-read-only)", Role.READ);
 
-    private final byte[] secret;
+    // Each is empty if its variable is not set.
+    private final byte[] adminSecret;
+    private final byte[] readSecret;
 
-    private ServerKey(byte[] secret) {
-        this.secret = secret;
+    private ServerKey(byte[] adminSecret, byte[] readSecret) {
+        this.adminSecret = adminSecret;
+        this.readSecret = readSecret;
     }
 
     /**
-     * Returns the key in an environment, without surrounding white space, or null if the variable is not set.
+     * Returns the keys in an environment, without surrounding white space, or null if it has none.
      *
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the key is empty, or clients could not send it
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if a key is empty, or clients could not send it
      */
     public static @Nullable ServerKey from(Map<String, String> environment) {
-        String value = environment.get(VARIABLE);
+        byte[] admin = secret(environment, adminVariable(environment));
+        byte[] read = secret(environment, QDRANT_READ_ONLY_VARIABLE);
+        return admin.length == 0 && read.length == 0 ? null : new ServerKey(admin, read);
+    }
+
+    private static String adminVariable(Map<String, String> environment) {
+        return environment.containsKey(VARIABLE) ? VARIABLE : QDRANT_VARIABLE;
+    }
+
+    private static byte[] secret(Map<String, String> environment, String variable) {
+        String value = environment.get(variable);
         if (value == null) {
-            return null;
+            return new byte[0];
         }
         String key = value.strip();
         if (key.isEmpty()) {
-            throw invalid("is empty; set it to a key, or unset it");
+            throw invalid(variable, "is empty; set it to a key, or unset it");
         }
         if (key.length() > Authenticator.MAX_CREDENTIALS_LENGTH) {
-            throw invalid("has " + key.length() + " characters, but the limit is "
+            throw invalid(variable, "has " + key.length() + " characters, but the limit is "
                     + Authenticator.MAX_CREDENTIALS_LENGTH + "; choose a shorter key");
         }
         if (!key.matches("\\p{Print}+")) {
-            throw invalid("has a character that gRPC headers cannot carry; use only printable ASCII");
+            throw invalid(variable, "has a character that gRPC headers cannot carry; use only printable ASCII");
         }
-        return new ServerKey(key.getBytes(StandardCharsets.US_ASCII));
+        return key.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static GrapeException invalid(String problem) {
-        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, VARIABLE + " " + problem);
+    private static GrapeException invalid(String variable, String problem) {
+        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, variable + " " + problem);
     }
 
-    /** Returns the credentials that a client presents for the key in an environment; empty if there is no key. */
+    /** Returns the credentials that a client presents for the strongest key in an environment, or none. */
     public static byte[] credentials(Map<String, String> environment) {
-        return environment.getOrDefault(VARIABLE, "").strip().getBytes(StandardCharsets.UTF_8);
+        String readOnly = environment.getOrDefault(QDRANT_READ_ONLY_VARIABLE, "");
+        return environment.getOrDefault(adminVariable(environment), readOnly).strip().getBytes(StandardCharsets.UTF_8);
     }
 
     /** Compares in a time that depends only on the length of the credentials. */
-    private boolean matches(byte[] credentials) {
-        return MessageDigest.isEqual(credentials, secret);
+    private static boolean matches(byte[] credentials, byte[] secret) {
+        return secret.length > 0 && MessageDigest.isEqual(credentials, secret);
     }
 
-    /** Returns an authenticator that accepts this key and those of {@code others}, which it closes when it is closed. */
+    /** Returns an authenticator that accepts these keys and those of {@code others}, which it closes when it is closed. */
     public Authenticator authenticator(@Nullable Authenticator others) {
         return new Authenticator() {
             @Override
             public @Nullable Principal authenticate(byte[] credentials) {
                 Principal other = others == null ? null : others.authenticate(credentials);
-                return matches(credentials) ? PRINCIPAL : other;
+                if (matches(credentials, adminSecret)) {
+                    return PRINCIPAL;
+                }
+                return matches(credentials, readSecret) ? READER : other;
             }
 
             @Override
             public boolean isValid(Principal principal) {
-                return principal.equals(PRINCIPAL) || (others != null && others.isValid(principal));
+                return principal.equals(PRINCIPAL) || principal.equals(READER) || (others != null && others.isValid(principal));
             }
 
             @Override

@@ -1,0 +1,47 @@
+package io.grape.gateway.rest;
+
+import static io.grape.gateway.rest.RestCall.COLLECTION;
+import static io.grape.gateway.rest.RestCall.route;
+
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.Host;
+import io.grape.gateway.http.Route;
+import io.grape.model.json.Trees;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Routes for cluster information and telemetry. Grape sends telemetry nowhere. */
+final class ClusterRoutes {
+    private final Host host;
+    private final Instant startup;
+    private final UUID runId;
+
+    ClusterRoutes(Host host, Instant startup, UUID runId) {
+        this.host = host;
+        this.startup = startup;
+        this.runId = runId;
+    }
+
+    List<Route> all() {
+        return List.of(
+                route("GET", "/cluster", Role.READ, call -> call.operations().cluster().status()),
+                route("GET", COLLECTION + "/cluster", Role.READ, call -> call.operations().cluster().of(call.name())),
+                route("GET", "/telemetry", Role.READ, this::telemetry));
+    }
+
+    private JsonNode telemetry(RestCall call) {
+        ObjectNode tree = Trees.object().put("id", runId.toString());
+        tree.putObject("app")
+                .put("name", "grape")
+                .put("version", Backend.QDRANT_VERSION)
+                .put("grape_version", host.version())
+                .put("startup", startup.toString());
+        tree.putObject("collections").put("number_of_collections", call.client().listCollections().size());
+        tree.putObject("cluster").put("enabled", call.operations().cluster().isDistributed());
+        return tree;
+    }
+}

@@ -1,0 +1,130 @@
+package io.grape.backup;
+
+import io.grape.client.ClusterSnapshot;
+import io.grape.client.GrapeClient;
+import io.grape.client.RowTransfer;
+import io.grape.client.bulk.EncodedRow;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.codecs.FeatureVersion;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.model.schema.CollectionDefinition;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * A backup of one collection in a single file, without its aliases. Files are streamed, a few megabytes at a time.
+ *
+ * <p>Methods block. They throw {@link UncheckedIOException} if the file fails, and {@link GrapeException} if the
+ * cluster does. Thread-safe.
+ */
+public final class CollectionSnapshot {
+    private static final int PAGE_BYTES = 4 << 20;
+
+    private final FileChannel file;
+    private final Manifest.Entry contents;
+
+    /** Where a snapshot is written. */
+    @FunctionalInterface
+    public interface Destination {
+        /** Opens an empty stream, discarding the output of any earlier attempt. */
+        OutputStream open() throws IOException;
+    }
+
+    private CollectionSnapshot(FileChannel file, Manifest.Entry contents) {
+        this.file = file;
+        this.contents = contents;
+    }
+
+    /**
+     * Writes a snapshot that includes every write acknowledged before this call.
+     *
+     * @param mayPin whether the client's key covers all collections, which pinning the cluster's state requires
+     * @return whether the snapshot shows {@linkplain BackupInfo#isOneInstant one instant}
+     */
+    public static boolean write(
+            GrapeClient client, CollectionInfo collection, boolean mayPin, Destination destination) {
+        if (mayPin && Retries.DEFAULT.get(client::status).activeFeatureVersion() >= FeatureVersion.RELEASE_0_3) {
+            // A full node transfers its leadership if another replica can take it.
+            return Retries.DEFAULT.repeatOn(code -> code == ErrorCode.COMPACTED || code == ErrorCode.STORAGE_FULL, () -> {
+                writePinned(client, collection, destination);
+                return true;
+            });
+        }
+        // The definition is read last, so that it describes every column that still exists.
+        copy(client.bulk().rows(collection), () -> Retries.DEFAULT.get(client.on(collection)::describe), destination);
+        return false;
+    }
+
+    private static void writePinned(GrapeClient client, CollectionInfo collection, Destination destination) {
+        try (ClusterSnapshot state = Retries.DEFAULT.get(client.bulk()::snapshot)) {
+            CollectionInfo pinned = state.collections().stream()
+                    .filter(other -> other.id() == collection.id())
+                    .findAny()
+                    .orElseThrow(() -> new GrapeException(
+                            ErrorCode.UNKNOWN_COLLECTION,
+                            "collection '" + collection.name() + "' does not exist; check whether it was dropped"));
+            copy(state.rows(pinned), () -> pinned, destination);
+        }
+    }
+
+    private static void copy(RowTransfer source, Supplier<CollectionInfo> collection, Destination destination) {
+        try (OutputStream out = destination.open()) {
+            SnapshotFormat.Encoder encoder = SnapshotFormat.Encoder.start(out);
+            PointId next = RowTransfer.UNBOUNDED;
+            do {
+                PointId from = next;
+                RowTransfer.Page page = Retries.DEFAULT.get(() -> source.read(from, RowTransfer.UNBOUNDED, PAGE_BYTES));
+                encoder.add(page.rows());
+                next = page.until();
+            } while (!next.equals(RowTransfer.UNBOUNDED));
+            encoder.finish(collection.get().definition());
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /**
+     * Verifies every point of a file, which may come from anyone.
+     *
+     * @param file must stay open while the result is in use
+     * @throws GrapeException with {@code BAD_REQUEST} if it is damaged or has another format
+     */
+    public static CollectionSnapshot read(FileChannel file) {
+        try {
+            return new CollectionSnapshot(file, SnapshotFormat.scan(file));
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Returns the name and schema of the collection from which the snapshot was taken. */
+    public CollectionDefinition source() {
+        return contents.definition();
+    }
+
+    /**
+     * Creates a collection from the snapshot. An existing one of that name is replaced once the new one is complete,
+     * and passes its aliases on.
+     *
+     * @param runner distinguishes callers that may restore the same name at once; a restore removes the partial
+     *     collection that an interrupted one of the same runner left
+     */
+    public void restore(GrapeClient client, String name, String runner) {
+        new Restorer(client, this::rows, runner, true, BackupListener.NONE, Retries.DEFAULT)
+                .restore(List.of(new Manifest.Entry(source().name(name).aliases(List.of()), contents.ranges())));
+    }
+
+    private List<EncodedRow> rows(Manifest.Range range) {
+        try {
+            return SnapshotFormat.rows(file, range);
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}
