@@ -182,6 +182,8 @@
             <validValue name="STALE_CATALOG" description="The name or alias no longer refers to the collection that the client looked up">54</validValue>
             <validValue name="WRITE_TOO_EXPENSIVE" description="Applying the write would take too much time or heap">55</validValue>
             <validValue name="FILTER_TOO_WIDE" description="Under the collection's schema, a part of the write's filter would be ignored">57</validValue>
+            <validValue name="STRICT_MODE_VIOLATION" description="The collection's strict mode forbids the request">58</validValue>
+            <validValue name="RATE_LIMITED" description="The collection's read or write rate limit is exceeded">59</validValue>
             <validValue name="UNKNOWN_COLLECTION" description="No collection has this name or id">60</validValue>
             <validValue name="COLLECTION_EXISTS" description="A collection with this name exists with different parameters">61</validValue>
             <validValue name="DIMENSION_MISMATCH" description="The vector's dimension differs from the collection's">63</validValue>

@@ -37,10 +37,12 @@ import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
+import io.grape.model.strict.SourceRequest;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import java.time.Duration;
@@ -97,7 +99,7 @@ public final class CollectionClient {
      */
     public CollectionClient withConsistency(Consistency level) {
         return with(new ReadOptions(
-                Objects.requireNonNull(level, "level"), options.node(), options.heapListener(), options.shardKeys()));
+                Objects.requireNonNull(level, "level"), options.node(), options.heapListener(), options.shardKeys(), options.source()));
     }
 
     /**
@@ -107,7 +109,7 @@ public final class CollectionClient {
      * @param nodeId one of {@link GrapeClient#memberIds}
      */
     public CollectionClient onNode(int nodeId) {
-        return with(new ReadOptions(Consistency.LOCAL, nodeId, options.heapListener(), options.shardKeys()));
+        return with(new ReadOptions(Consistency.LOCAL, nodeId, options.heapListener(), options.shardKeys(), options.source()));
     }
 
     /** Returns a view of the points of one shard key; see {@link #withShardKeys}. */
@@ -124,7 +126,7 @@ public final class CollectionClient {
      */
     public CollectionClient withShardKeys(ShardKeySelector selector) {
         Objects.requireNonNull(selector, "selector");
-        return with(new ReadOptions(options.consistency(), options.node(), options.heapListener(), selector));
+        return with(new ReadOptions(options.consistency(), options.node(), options.heapListener(), selector, options.source()));
     }
 
     /**
@@ -159,7 +161,17 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withHeapListener(LongConsumer listener) {
-        return with(new ReadOptions(options.consistency(), options.node(), listener, options.shardKeys()));
+        return with(new ReadOptions(options.consistency(), options.node(), listener, options.shardKeys(), options.source()));
+    }
+
+    /**
+     * Returns a view for a server that translates a REST or gRPC request, so that strict mode can check all its members.
+     *
+     * @return a lightweight view of the same collection
+     */
+    public CollectionClient withSource(SourceRequest source) {
+        return with(new ReadOptions(
+                options.consistency(), options.node(), options.heapListener(), options.shardKeys(), source));
     }
 
     /**
@@ -203,12 +215,12 @@ public final class CollectionClient {
      * @return the groups, ordered by their best hits
      */
     public List<HitGroup> queryGroups(GroupsRequest request) {
-        return read(call -> call.coordinator().groups(request));
+        return read(call -> call.groups(request));
     }
 
     /** Asynchronous version of {@link #queryGroups(GroupsRequest)}. */
     public CompletableFuture<List<HitGroup>> queryGroupsAsync(GroupsRequest request) {
-        return readAsync(null, call -> call.coordinator().groups(request));
+        return readAsync(null, call -> call.groups(request));
     }
 
     /**
@@ -255,6 +267,10 @@ public final class CollectionClient {
         if (request.orderBy() != null) {
             throw ModelException.badRequest("scrollAll cannot order by a field; call scroll with start_from instead");
         }
+        StrictMode strict = StrictMode.of(collection().schema());
+        if (strict != null && request.limit() > strict.limit(StrictMode.Limit.MAX_QUERY_LIMIT)) {
+            return scrollAll(request.limit((int) strict.limit(StrictMode.Limit.MAX_QUERY_LIMIT)));
+        }
         // A page is followed by the first point of the next one, if there is one.
         return () -> Stream.iterate(
                         readPage(request, null),
@@ -268,7 +284,7 @@ public final class CollectionClient {
     }
 
     private List<StageHit> readPage(ScrollRequest request, @Nullable IdPosition from) {
-        return read(call -> call.coordinator().scrollEveryPoint(request, from));
+        return read(call -> call.scrollEveryPoint(request, from));
     }
 
     /**
@@ -334,12 +350,12 @@ public final class CollectionClient {
      * @throws GrapeException with {@code BAD_REQUEST} if the field has no keyword, integer, UUID or bool index
      */
     public List<FacetCount> facet(FacetRequest request) {
-        return read(call -> call.coordinator().facet(request));
+        return read(call -> call.facet(request));
     }
 
     /** Asynchronous version of {@link #facet(FacetRequest)}. */
     public CompletableFuture<List<FacetCount>> facetAsync(FacetRequest request) {
-        return readAsync(null, call -> call.coordinator().facet(request));
+        return readAsync(null, call -> call.facet(request));
     }
 
     /**
@@ -349,12 +365,12 @@ public final class CollectionClient {
      * @return the pairs; none if fewer than two points match
      */
     public DistanceMatrix matrix(MatrixRequest request) {
-        return read(call -> call.coordinator().matrix(request));
+        return read(call -> call.matrix(request));
     }
 
     /** Asynchronous version of {@link #matrix(MatrixRequest)}. */
     public CompletableFuture<DistanceMatrix> matrixAsync(MatrixRequest request) {
-        return readAsync(null, call -> call.coordinator().matrix(request));
+        return readAsync(null, call -> call.matrix(request));
     }
 
     private <T> T read(Function<QueryCall, T> operation) {
@@ -467,6 +483,11 @@ public final class CollectionClient {
     /** Sets the search breadth of searches that specify none: 1 to 4,096, or 0 to let the server choose. */
     public CollectionInfo setDefaultEf(int ef) {
         return alter(List.of(new SchemaChange.SetDefaultEf(ef)));
+    }
+
+    /** Changes the given settings of strict mode, and keeps the others; see {@link #alter}. */
+    public CollectionInfo setStrictMode(StrictMode settings) {
+        return alter(List.of(new SchemaChange.SetOptions(settings.toOptions())));
     }
 
     /** Merges members into the collection's metadata. A null value removes its member. */
@@ -587,6 +608,6 @@ public final class CollectionClient {
      * payloads before the future completes. Cancelling it does not undo the parts that were sent.
      */
     public CompletableFuture<WriteResult> updateAsync(List<? extends Update> operations) {
-        return binding.update(router, KeyedWrites.perKey(operations, options.shardKeys()));
+        return binding.update(router, KeyedWrites.perKey(operations, options.shardKeys()), options.source());
     }
 }

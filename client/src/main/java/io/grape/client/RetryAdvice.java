@@ -7,7 +7,8 @@ import io.grape.codecs.sbe.ErrorCode;
  *
  * <p>The client already retries {@link #ANOTHER_NODE}, {@link #LATER} and {@link #SAME_SEQUENCE} errors until the
  * request's deadline, so applications mostly see timeouts and the other categories. The exception is a read that
- * overload has shed: it fails with {@code BACK_PRESSURE} once the retry budget is spent.
+ * overload has shed: it fails with {@code BACK_PRESSURE} once the retry budget is spent. {@code RATE_LIMITED} is
+ * reported at once too.
  */
 public enum RetryAdvice {
     /** Retry on another node, for example because leadership has changed or the node is shutting down. */
@@ -56,7 +57,7 @@ public enum RetryAdvice {
     public static RetryAdvice of(ErrorCode code) {
         return switch (code) {
             case NOT_LEADER, QUARANTINED, NOT_OWNER, NODE_STOPPING, SESSION_UNKNOWN -> ANOTHER_NODE;
-            case BACK_PRESSURE, MIGRATING, POSITION_NOT_REACHED, SESSION_LIMIT -> LATER;
+            case BACK_PRESSURE, MIGRATING, POSITION_NOT_REACHED, SESSION_LIMIT, RATE_LIMITED -> LATER;
             case LEADERSHIP_LOST, TIMED_OUT -> SAME_SEQUENCE;
             case SESSION_EXPIRED -> READ_BACK;
             case SEQUENCE_OUT_OF_WINDOW,
@@ -82,6 +83,7 @@ public enum RetryAdvice {
                     BATCH_TOO_LARGE,
                     WRITE_TOO_EXPENSIVE,
                     FILTER_TOO_WIDE,
+                    STRICT_MODE_VIOLATION,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> CHANGE_REQUEST;
             case AUTHENTICATION_FAILED,

@@ -678,6 +678,16 @@ public final class PointStore implements AutoCloseable {
         return rows.liveBytes();
     }
 
+    /** Estimates the bytes of the live vectors, without padding or indexes. Thread-safe. */
+    public long vectorBytes() {
+        return rows.vectorBytes();
+    }
+
+    /** Estimates the bytes of the live payloads. Thread-safe. */
+    public long payloadBytes() {
+        return rows.payloadBytes();
+    }
+
     long budgetBytes() {
         return budget.limitBytes();
     }

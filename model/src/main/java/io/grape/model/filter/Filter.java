@@ -26,7 +26,9 @@ import java.util.stream.Stream;
 public sealed interface Filter {
     /** Maximum nesting depth. */
     int MAX_DEPTH = 64;
-    /** Maximum number of conditions, including the logical ones. */
+    /** Maximum number of conditions, including the logical ones: enough for 100,000 equalities, each in a clause. */
+    int MAX_TOTAL_CONDITIONS = 250_000;
+    /** Maximum number of conditions that are neither logical nor a {@link Match}. */
     int MAX_CONDITIONS = 10_000;
     /** Maximum total number of listed ids, listed values and polygon vertices. */
     int MAX_VALUES = 1_000_000;
@@ -96,6 +98,18 @@ public sealed interface Filter {
     /** Returns whether this is {@link #all()}, which stands for the absence of a filter. */
     default boolean isAll() {
         return this instanceof And and && and.filters().isEmpty();
+    }
+
+    /** Returns the filters directly within this one. */
+    default List<Filter> children() {
+        return switch (this) {
+            case And and -> and.filters();
+            case Or or -> or.filters();
+            case AtLeast some -> some.filters();
+            case Not not -> List.of(not.filter());
+            case Nested nested -> List.of(nested.filter());
+            default -> List.of();
+        };
     }
 
     /** All filters match; true if there are none. */

@@ -8,6 +8,7 @@ import java.util.List;
 /** Enforces the size and depth limits whenever filters are combined, so that no oversized filter can exist. */
 final class FilterLimits {
     private int conditions = 1;
+    private int costlyConditions;
     private long values;
     private long textLength;
 
@@ -29,9 +30,11 @@ final class FilterLimits {
 
     private void visit(List<Filter> filters, int depth) {
         conditions += filters.size();
-        Checks.range("number of conditions in a filter", conditions, 1, Filter.MAX_CONDITIONS);
+        Checks.range("number of conditions in a filter", conditions, 1, Filter.MAX_TOTAL_CONDITIONS);
         for (Filter filter : filters) {
             Checks.range("filter depth", depth, 1, Filter.MAX_DEPTH);
+            boolean isLogical = !(filter instanceof Filter.Nested) && !filter.children().isEmpty();
+            costlyConditions += isLogical || filter instanceof Filter.Match ? 0 : 1;
             switch (filter) {
                 case Filter.And and -> visit(and.filters(), depth + 1);
                 case Filter.Or or -> visit(or.filters(), depth + 1);
@@ -46,6 +49,7 @@ final class FilterLimits {
                 default -> {}
             }
         }
+        Checks.range("number of conditions other than equalities in a filter", costlyConditions, 0, Filter.MAX_CONDITIONS);
         Checks.range("number of values in a filter", values, 0, Filter.MAX_VALUES);
         checkTextLength(textLength);
     }

@@ -13,6 +13,7 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ public final class SchemaCodec {
             "payload",
             "hnsw_config",
             "wal_config",
+            StrictMode.OPTION,
             "optimizers_config",
             "quantization_config");
     private static final List<String> VECTOR_OPTIONS =
@@ -268,11 +270,9 @@ public final class SchemaCodec {
     }
 
     private static ObjectNode collectionOptions(Input in) {
-        Input strict = in.get("strict_mode_config");
-        if (strict.isPresent() && strict.get("enabled").or(false, Input::bool)) {
-            throw ModelException.badRequest("strict mode is not supported; remove strict_mode_config");
-        }
-        return options(in, COLLECTION_OPTIONS);
+        ObjectNode options = options(in, COLLECTION_OPTIONS);
+        Input strict = in.get(StrictMode.OPTION);
+        return strict.isPresent() ? options.setAll(StrictModeCodec.decode(strict).toOptions()) : options;
     }
 
     /** Options share an object with the real settings, so an unknown one could be mistaken for a setting. */

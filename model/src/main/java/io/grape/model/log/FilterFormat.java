@@ -1,6 +1,7 @@
 package io.grape.model.log;
 
 import io.grape.codecs.FeatureVersion;
+import io.grape.model.Checks;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.ModelException;
@@ -18,7 +19,9 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads the filters in log entries. */
 final class FilterFormat {
-    /** Whether operands are limited to signed integers and the datetime forms of release 0.2.0. */
+    private static final int MAX_LEGACY_CONDITIONS = 10_000;
+
+    /** Whether filters are limited to the size, the signed integers and the datetime forms of release 0.2.0. */
     private final boolean isLegacy;
 
     FilterFormat(int featureVersion) {
@@ -34,18 +37,30 @@ final class FilterFormat {
         List<Filter> all = new ArrayList<>(in.get("must").oneOrMany(this::condition));
         List<Filter> should = in.get("should").oneOrMany(this::condition);
         if (!should.isEmpty()) {
-            all.add(Filter.anyOf(should));
+            all.add(limited(Filter.anyOf(should)));
         }
         List<Filter> mustNot = in.get("must_not").oneOrMany(this::condition);
         if (!mustNot.isEmpty()) {
-            all.add(Filter.not(Filter.anyOf(mustNot)));
+            all.add(limited(Filter.not(Filter.anyOf(mustNot))));
         }
         Input some = in.get("min_should");
         if (some.isPresent()) {
-            all.add(new Filter.AtLeast(
-                    some.get("min_count").count(), some.get("conditions").list(this::condition)));
+            all.add(limited(new Filter.AtLeast(
+                    some.get("min_count").count(), some.get("conditions").list(this::condition))));
         }
-        return Filter.allOf(all);
+        return limited(Filter.allOf(all));
+    }
+
+    /** Release 0.2.0 checks each combination as it is built, which decides between this error and a later one. */
+    private Filter limited(Filter filter) {
+        if (isLegacy) {
+            Checks.range("number of conditions in a filter", size(filter), 1, MAX_LEGACY_CONDITIONS);
+        }
+        return filter;
+    }
+
+    private static int size(Filter filter) {
+        return 1 + filter.children().stream().mapToInt(FilterFormat::size).sum();
     }
 
     private Filter condition(Input in) {
@@ -66,7 +81,7 @@ final class FilterFormat {
                 Filter.slice(body.get("total").count(), body.get("index").count());
             case "is_empty" -> new Filter.IsEmpty(body.get("key").path());
             case "is_null" -> new Filter.IsNull(body.get("key").path(), false);
-            default -> new Filter.Nested(body.get("key").path(), clauses(body.get("filter")));
+            default -> limited(new Filter.Nested(body.get("key").path(), clauses(body.get("filter"))));
         };
     }
 

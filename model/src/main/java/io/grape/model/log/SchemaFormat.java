@@ -84,7 +84,7 @@ final class SchemaFormat {
                 indexes,
                 in.get("default_ef").or(0, Input::count),
                 in.get("metadata").payloadOrEmpty(),
-                collectionOptions(in),
+                collectionOptions(in, featureVersion),
                 in.get("sharding_method").or(Sharding.BY_ID, SchemaFormat::sharding),
                 null);
         // Release 0.2.0 ignores the member.
@@ -196,7 +196,10 @@ final class SchemaFormat {
                 options);
     }
 
-    private static ObjectNode collectionOptions(Input in) {
+    private static ObjectNode collectionOptions(Input in, int featureVersion) {
+        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
+            return options(in, COLLECTION_OPTIONS).setAll(options(in, List.of("strict_mode_config")));
+        }
         Input strict = in.get("strict_mode_config");
         if (strict.isPresent() && strict.get("enabled").or(false, Input::bool)) {
             throw ModelException.badRequest("strict mode is not supported; remove strict_mode_config");

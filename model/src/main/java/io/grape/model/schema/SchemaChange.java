@@ -93,7 +93,7 @@ public sealed interface SchemaChange {
             return schema.metadata(merge(schema.metadata(), members, false));
         }
     }
-    /** Merges tuning options into the collection's, recursively. */
+    /** Merges options into the collection's, recursively. Each setting of {@link StrictMode} is replaced whole. */
     record SetOptions(ObjectNode options) implements SchemaChange {
         public SetOptions {
             Payloads.check(options);
@@ -101,7 +101,12 @@ public sealed interface SchemaChange {
 
         @Override
         public CollectionSchema applyTo(CollectionSchema schema) {
-            return schema.options(merge(schema.options(), options, true));
+            ObjectNode merged = merge(schema.options(), options, true);
+            if (options.get(StrictMode.OPTION) instanceof ObjectNode patch
+                    && schema.options().get(StrictMode.OPTION) instanceof ObjectNode old) {
+                merged.set(StrictMode.OPTION, merge(old, patch, false));
+            }
+            return schema.options(merged);
         }
     }
 

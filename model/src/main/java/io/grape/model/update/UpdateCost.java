@@ -147,7 +147,7 @@ public final class UpdateCost {
         long scans = Math.max(isRepeated ? 1 : 0, ownScans(filter, isRepeated));
         // Replicas merge alternative equalities of one type and path into one set lookup.
         Set<String> lookups = new HashSet<>();
-        for (Filter child : children(filter)) {
+        for (Filter child : filter.children()) {
             long childScans = scans(child, isNested || filter instanceof Filter.Nested);
             boolean isMerged = filter instanceof Filter.Or
                     && child instanceof Filter.Match match
@@ -197,17 +197,6 @@ public final class UpdateCost {
             case Filter.MatchText text ->
                 (long) FILTER_BYTES_PER_TEXT_BYTE * text.text().getBytes(StandardCharsets.UTF_8).length;
             default -> 0;
-        };
-    }
-
-    private static List<Filter> children(Filter filter) {
-        return switch (filter) {
-            case Filter.And and -> and.filters();
-            case Filter.Or or -> or.filters();
-            case Filter.AtLeast some -> some.filters();
-            case Filter.Not not -> List.of(not.filter());
-            case Filter.Nested nested -> List.of(nested.filter());
-            default -> List.of();
         };
     }
 

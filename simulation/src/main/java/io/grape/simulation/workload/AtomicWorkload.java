@@ -21,6 +21,7 @@ import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
+import io.grape.model.strict.SourceRequest;
 import io.grape.shards.ShardHash;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -114,7 +115,7 @@ public final class AtomicWorkload {
         } else {
             AtomicHistory.Write write = history.beginWrite(random);
             pending = new Pending<>(
-                    binding.update(router, write.operations()),
+                    binding.update(router, write.operations(), SourceRequest.NONE),
                     _ -> write.onApplied().run(),
                     failure -> write.onFailure((UpdateException) failure));
         }

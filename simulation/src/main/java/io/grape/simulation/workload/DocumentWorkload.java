@@ -17,6 +17,7 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorSpec;
+import io.grape.model.strict.SourceRequest;
 import io.grape.shards.ShardTable;
 import io.grape.store.group.HostedGroups;
 import java.util.List;
@@ -67,7 +68,7 @@ final class DocumentWorkload {
                 new CollectionDefinition(Documents.COLLECTION_ID, NAME, List.of(), SCHEMA, 0), 0, 0, 0);
         var router = new RequestRouter(core, true, timeoutNs);
         var binding = new CollectionBinding(new CatalogClient(router), null, info);
-        editor = new DocumentEditor(operations -> binding.update(router, List.copyOf(operations)), documents, random);
+        editor = new DocumentEditor(operations -> binding.update(router, List.copyOf(operations), SourceRequest.NONE), documents, random);
     }
 
     boolean hasCollection() {

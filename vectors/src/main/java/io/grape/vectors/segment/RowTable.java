@@ -571,6 +571,26 @@ public final class RowTable implements AutoCloseable {
         return bytes;
     }
 
+    /** Estimates the bytes of the live vectors, without padding or indexes. Thread-safe. */
+    public long vectorBytes() {
+        long liveRows = publishedSize;
+        long bytes = 0;
+        for (StoredColumn column : files.columns()) {
+            bytes += switch (column.column().kind()) {
+                case DENSE -> liveRows * column.column().vectorBytes();
+                case SPARSE, MULTI -> column.liveBytes(liveRows);
+                case OPAQUE -> 0;
+            };
+        }
+        return bytes;
+    }
+
+    /** Estimates the bytes of the live payloads. Thread-safe. */
+    public long payloadBytes() {
+        // The volatile read makes the total at least as recent as the last publication.
+        return publishedSize == 0 ? 0 : livePayloadWords * Long.BYTES;
+    }
+
     /** Returns the number of bytes that compaction would free. Writer thread only. */
     public long garbageBytes() {
         return Math.max(0, files.usedBytes() - liveBytes());

@@ -11,7 +11,10 @@ import io.grape.model.ModelException;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.stage.Stage;
+import io.grape.model.strict.SourceRequest;
+import io.grape.model.strict.StrictRules;
 import io.grape.model.update.Update;
 import java.util.List;
 import java.util.Objects;
@@ -26,13 +29,18 @@ import org.jspecify.annotations.Nullable;
  * Caches the collection that a {@link io.grape.client.CollectionClient} refers to, and repeats a call if the cache was stale.
  *
  * <p>A binding made by name sends the hash of that name with the collection id. A group rejects the request if the
- * collection no longer has the name, so the cache needs no expiry. Thread-safe.
+ * collection no longer has the name, so the cache needs no expiry. Under strict mode, the hash also covers the version
+ * of the schema. Thread-safe.
  */
 public final class CollectionBinding {
 
     private static final long LAGGING_REPLICA_DELAY_NS = 2_000_000;
     private static final Set<ErrorCode> SCHEMA_ERRORS = Set.of(
-            ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.BAD_REQUEST, ErrorCode.FILTER_TOO_WIDE);
+            ErrorCode.UNKNOWN_VECTOR,
+            ErrorCode.DIMENSION_MISMATCH,
+            ErrorCode.BAD_REQUEST,
+            ErrorCode.FILTER_TOO_WIDE,
+            ErrorCode.STRICT_MODE_VIOLATION);
 
     private final CatalogClient catalog;
     private final @Nullable String name;
@@ -97,7 +105,9 @@ public final class CollectionBinding {
             Function<QueryCall, T> read) {
         long deadlineNs = System.nanoTime() + router.timeoutNs();
         QueryCall call = new QueryCall(router, cached, nameHash, options, deadlineNs);
-        var reply = onlyStage == null || options.heapListener() != null ? null : call.trySendCompact(onlyStage);
+        var reply = onlyStage == null || options.heapListener() != null || call.isStrict()
+                ? null
+                : call.trySendCompact(onlyStage);
         if (reply == null) {
             return threads.start(() -> read(router, options, read), router.timeoutNs());
         }
@@ -127,17 +137,20 @@ public final class CollectionBinding {
             try {
                 return read.apply(new QueryCall(router, used, nameHash, options, deadlineNs));
             } catch (GrapeException failure) {
-                if (!mayHaveMoved(failure)) {
+                if (failure.code() == ErrorCode.STRICT_MODE_VIOLATION) {
+                    used = withNewSchema(used, failure);
+                } else if (mayHaveMoved(failure)) {
+                    used = retarget(used, failure, deadlineNs);
+                } else {
                     throw failure;
                 }
-                used = retarget(used, failure, deadlineNs);
             }
         }
     }
 
     /** Starts an update. Invalid operations throw directly, except on the polling thread. */
-    public CompletableFuture<WriteResult> update(RequestRouter router, List<Update> operations) {
-        UpdateAttempts attempts = new UpdateAttempts(router, operations);
+    public CompletableFuture<WriteResult> update(RequestRouter router, List<Update> operations, SourceRequest source) {
+        UpdateAttempts attempts = new UpdateAttempts(router, operations, source);
         if (KeyedWrites.hasFallback(operations)) {
             attempts.restartInBackground(() -> cached);
         } else {
@@ -151,8 +164,17 @@ public final class CollectionBinding {
     }
 
     private boolean mayHaveMoved(GrapeException failure) {
-        return name != null
-                && (failure.code() == ErrorCode.STALE_CATALOG || failure.code() == ErrorCode.UNKNOWN_COLLECTION);
+        return failure.code() == ErrorCode.STALE_CATALOG
+                || (name != null && failure.code() == ErrorCode.UNKNOWN_COLLECTION);
+    }
+
+    /** Returns the collection for another attempt if the schema that rejected a request is outdated, or else throws. */
+    private CollectionInfo withNewSchema(CollectionInfo used, GrapeException invalid) {
+        CollectionInfo current = refreshDefinition();
+        if (current.id() == used.id() && current.schema().equals(used.schema())) {
+            throw invalid;
+        }
+        return current;
     }
 
     /** Returns the collection for another attempt, or throws if there is no reason or no time for one. */
@@ -179,11 +201,13 @@ public final class CollectionBinding {
         final CompletableFuture<WriteResult> result = new CompletableFuture<>();
         private final RequestRouter router;
         private final List<Update> operations;
+        private final SourceRequest source;
         private final long deadlineNs;
 
-        UpdateAttempts(RequestRouter router, List<Update> operations) {
+        UpdateAttempts(RequestRouter router, List<Update> operations, SourceRequest source) {
             this.router = router;
             this.operations = operations;
+            this.source = source;
             this.deadlineNs = System.nanoTime() + router.timeoutNs();
         }
 
@@ -191,7 +215,11 @@ public final class CollectionBinding {
         void start(CollectionInfo used, List<Update> resolved) {
             CompletableFuture<WriteResult> attempt;
             try {
-                attempt = new WriteCall(router, nameHash, result::isDone)
+                StrictRules strict = StrictRules.of(used.schema(), source);
+                if (strict != null) {
+                    strict.checkUpdates(resolved);
+                }
+                attempt = new WriteCall(router, StrictMode.requestHash(nameHash, used.schema()), result::isDone)
                         .start(UpdateWrite.of(used, resolved, router.table()));
             } catch (ModelException invalid) {
                 if (!SCHEMA_ERRORS.contains(invalid.code())) {
@@ -213,15 +241,6 @@ public final class CollectionBinding {
                     result.completeExceptionally(failure);
                 }
             });
-        }
-
-        private CollectionInfo withNewSchema(CollectionInfo used, ModelException invalid) {
-            CollectionInfo current = refreshDefinition();
-            if (current.schema().columns().equals(used.schema().columns())
-                    && current.schema().sharding() == used.schema().sharding()) {
-                throw invalid;
-            }
-            return current;
         }
 
         /** The lookup blocks, which the polling thread must not. */

@@ -20,15 +20,24 @@ import io.grape.model.filter.Filter;
 import io.grape.model.json.TreeSize;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
 import io.grape.model.query.Hit;
+import io.grape.model.query.HitGroup;
+import io.grape.model.query.MatrixRequest;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
+import io.grape.model.stage.IdPosition;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
+import io.grape.model.strict.StrictRules;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -49,6 +58,7 @@ public final class QueryCall implements StageTransport {
     private final CollectionInfo collection;
     private final long nameHash;
     private final ReadOptions options;
+    private final @Nullable StrictRules strict;
     private final long deadlineNs;
     private final @Nullable LongConsumer heapListener;
     private final Map<Integer, Position> firstPositions = new TreeMap<>();
@@ -59,13 +69,17 @@ public final class QueryCall implements StageTransport {
     QueryCall(RequestRouter router, CollectionInfo collection, long nameHash, ReadOptions options, long deadlineNs) {
         this.router = router;
         this.collection = collection;
-        this.nameHash = nameHash;
+        this.nameHash = StrictMode.requestHash(nameHash, collection.schema());
+        this.strict = StrictRules.of(collection.schema(), options.source());
         this.options = options;
         this.deadlineNs = deadlineNs;
         this.heapListener = options.heapListener();
     }
 
     public Coordinator coordinator() {
+        if (strict != null) {
+            strict.checkTimeout();
+        }
         return new Coordinator(this, () -> ThreadLocalRandom.current().nextLong(), options.shardKeys());
     }
 
@@ -74,6 +88,9 @@ public final class QueryCall implements StageTransport {
     }
 
     public List<QueryResult> queryBatch(List<QueryRequest> requests) {
+        if (strict != null) {
+            strict.checkQueries(requests);
+        }
         List<QueryResult> results = new ArrayList<>(requests.size());
         for (RankedHits ranked : coordinator().query(requests)) {
             results.add(new QueryResult(
@@ -85,12 +102,48 @@ public final class QueryCall implements StageTransport {
     }
 
     public ScrollPage scroll(ScrollRequest request) {
+        if (strict != null) {
+            strict.checkScroll(request);
+        }
         List<Hit> points = coordinator().scroll(request);
         List<Position> positions = List.copyOf(firstPositions.values());
         return points.size() > request.limit()
                 ? new ScrollPage(
                         points.subList(0, request.limit()), points.getLast().id(), positions)
                 : new ScrollPage(points, null, positions);
+    }
+
+    public List<StageHit> scrollEveryPoint(ScrollRequest request, @Nullable IdPosition from) {
+        if (strict != null) {
+            strict.checkScroll(request);
+        }
+        return coordinator().scrollEveryPoint(request, from);
+    }
+
+    public List<HitGroup> groups(GroupsRequest request) {
+        if (strict != null) {
+            strict.checkGroups(request);
+        }
+        return coordinator().groups(request);
+    }
+
+    public List<FacetCount> facet(FacetRequest request) {
+        if (strict != null) {
+            strict.checkFacet(request);
+        }
+        return coordinator().facet(request);
+    }
+
+    public DistanceMatrix matrix(MatrixRequest request) {
+        if (strict != null) {
+            strict.checkMatrix(request);
+        }
+        return coordinator().matrix(request);
+    }
+
+    /** Returns whether a request must be checked before any of its stages is sent. */
+    boolean isStrict() {
+        return strict != null;
     }
 
     public List<ShardKey> shardKeys() {
@@ -103,6 +156,9 @@ public final class QueryCall implements StageTransport {
     }
 
     public CountResult count(Filter filter) {
+        if (strict != null) {
+            strict.checkCount(filter);
+        }
         return new CountResult(coordinator().count(filter), List.copyOf(lastPositions.values()));
     }
 

@@ -3,6 +3,7 @@ package io.grape.client.internal.call;
 import io.grape.client.collection.Consistency;
 import io.grape.client.session.RequestSlot;
 import io.grape.model.key.ShardKeySelector;
+import io.grape.model.strict.SourceRequest;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param node the node that serves them, or {@link RequestSlot#ANY_NODE} to choose by the consistency level
  * @param heapListener receives the estimated bytes of each part of a read, or null
  * @param shardKeys the keys of the reads and writes that name none themselves, or null
+ * @param source the request from which the reads and writes were translated
  */
 public record ReadOptions(
         Consistency consistency,
         int node,
         @Nullable LongConsumer heapListener,
-        @Nullable ShardKeySelector shardKeys) {
+        @Nullable ShardKeySelector shardKeys,
+        SourceRequest source) {
     public static final ReadOptions DEFAULT =
-            new ReadOptions(Consistency.LINEARIZABLE, RequestSlot.ANY_NODE, null, null);
+            new ReadOptions(Consistency.LINEARIZABLE, RequestSlot.ANY_NODE, null, null, SourceRequest.NONE);
 }

@@ -44,8 +44,10 @@ public final class WriteCall {
     private final Queue<UpdateException.Part> outcomes = new ConcurrentLinkedQueue<>();
     private final AtomicReference<WriteResult> total = new AtomicReference<>(WriteResult.EMPTY);
     private final AtomicReference<@Nullable GrapeException> firstError = new AtomicReference<>();
-    /** Lanes whose group rejected the name, waiting for the outcome of the other lanes. */
+    /** Lanes whose group rejected the name or lacked tokens, waiting for the outcome of the other lanes. */
     private final Queue<Lane> staleLanes = new ConcurrentLinkedQueue<>();
+    /** The error of a lane that lacked tokens, which is reported only if no part is applied. */
+    private volatile @Nullable GrapeException rateLimited;
     /** Cleared once a part is applied, because the rest of the update must then go to the same collection. */
     private volatile long nameHash;
 
@@ -92,9 +94,13 @@ public final class WriteCall {
     /**
      * An alias switch reaches the groups one by one. If any part was applied before it, the whole update precedes the
      * switch. Otherwise the update fails with {@code STALE_CATALOG} and without effect.
+     *
+     * <p>Groups also run out of tokens one by one, and a repeated update might never find all of them ready. A group
+     * therefore makes a part without a name hash wait for tokens.
      */
     private void resumeStaleLanes() {
         if (nameHash != RequestView.ANY_NAME) {
+            firstError.compareAndSet(null, rateLimited);
             firstError.compareAndSet(
                     null,
                     new GrapeException(
@@ -133,6 +139,7 @@ public final class WriteCall {
         private final Queue<Write.Part> parts = new ArrayDeque<>();
         private long deadlineNs;
         private boolean isOutcomeUnknown;
+        private long sentNameHash;
 
         Lane(int group, long deadlineNs) {
             this.group = group;
@@ -145,7 +152,8 @@ public final class WriteCall {
                 return;
             }
             try {
-                if (router.submit(parts.element().request().withNameHash(nameHash), group, this)) {
+                sentNameHash = nameHash;
+                if (router.submit(parts.element().request().withNameHash(sentNameHash), group, this)) {
                     return;
                 }
             } catch (GrapeException notSent) {
@@ -192,6 +200,10 @@ public final class WriteCall {
         @Override
         public void onError(ErrorCode code, String message) {
             if (code == ErrorCode.STALE_CATALOG) {
+                staleLanes.add(this);
+                endLane();
+            } else if (code == ErrorCode.RATE_LIMITED && sentNameHash != RequestView.ANY_NAME && !isOutcomeUnknown) {
+                rateLimited = new GrapeException(code, message);
                 staleLanes.add(this);
                 endLane();
             } else if (router.mayReroute(code, true, deadlineNs)) {

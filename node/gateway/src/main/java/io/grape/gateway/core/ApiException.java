@@ -3,6 +3,7 @@ package io.grape.gateway.core;
 import io.grape.client.collection.UpdateException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.strict.RateLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,10 +13,16 @@ public final class ApiException extends RuntimeException {
     private static final Logger LOG = LoggerFactory.getLogger(ApiException.class);
 
     private final int status;
+    private final int retryAfterSeconds;
 
     /** Creates a failure with an HTTP status and the complete message for the client. */
     public ApiException(int status, String message) {
+        this(status, message, status == 429 ? 1 : 0);
+    }
+
+    private ApiException(int status, String message, int retryAfterSeconds) {
         super(message, null, false, false);
+        this.retryAfterSeconds = retryAfterSeconds;
         this.status = status;
     }
 
@@ -46,6 +53,7 @@ public final class ApiException extends RuntimeException {
                     BATCH_TOO_LARGE,
                     WRITE_TOO_EXPENSIVE,
                     FILTER_TOO_WIDE,
+                    STRICT_MODE_VIOLATION,
                     SHARD_KEY_EXISTS,
                     EMPTY_BATCH,
                     MESSAGE_TOO_LARGE,
@@ -68,8 +76,7 @@ public final class ApiException extends RuntimeException {
                 new ApiException(
                         ErrorPhrases.isUsedByAlias(text) ? 400 : 409, "Wrong input: " + ErrorPhrases.nameInUse(text));
             case VERSION_MISMATCH -> new ApiException(412, "Precondition failed: " + text);
-            case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW ->
-                isSafeToRepeat(error) ? new ApiException(429, "Rate limiting exceeded: " + text) : unavailable(text);
+            case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW, RATE_LIMITED -> tooManyRequests(error, text);
             case NOT_LEADER,
                     NOT_OWNER,
                     MIGRATING,
@@ -86,6 +93,13 @@ public final class ApiException extends RuntimeException {
             case DATA_CORRUPT -> new ApiException(500, "Service internal error: " + text);
             default -> internal(failure);
         };
+    }
+
+    private static ApiException tooManyRequests(GrapeException error, String text) {
+        int seconds = error.code() == ErrorCode.RATE_LIMITED ? RateLimiter.retryAfterSeconds(error).orElse(0) : 1;
+        return isSafeToRepeat(error)
+                ? new ApiException(429, "Rate limiting exceeded: " + text, seconds)
+                : unavailable(text);
     }
 
     /** Clients repeat a request after 429, which must not apply a part of an update twice. */
@@ -105,6 +119,11 @@ public final class ApiException extends RuntimeException {
     /** Returns the HTTP status code. */
     public int status() {
         return status;
+    }
+
+    /** Returns the seconds after which a client should repeat the request, or 0 to give no such advice. */
+    public int retryAfterSeconds() {
+        return retryAfterSeconds;
     }
 
     /** Returns the name of the gRPC status code. */

@@ -60,6 +60,7 @@ final class CollectionDescription {
             switch (name) {
                 case "hnsw_config", "wal_config", "optimizers_config" ->
                     value.forEachEntry(config.withObjectProperty(name.replace("optimizers", "optimizer"))::set);
+                case "strict_mode_config" -> config.set(name, value);
                 case "quantization_config", "metadata" -> {
                     if (!value.isEmpty()) {
                         config.set(name, value);

@@ -24,8 +24,8 @@ final class Failures {
             return;
         }
         ApiException error = ApiException.of(failure);
-        if (error.status() == 429) {
-            trailers.put(RETRY_AFTER, "1");
+        if (error.retryAfterSeconds() > 0) {
+            trailers.put(RETRY_AFTER, Integer.toString(error.retryAfterSeconds()));
         }
         String text = String.valueOf(error.getMessage()).replace(" in JSON body:", " in body:");
         call.close(

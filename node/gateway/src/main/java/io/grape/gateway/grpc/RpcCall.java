@@ -10,6 +10,7 @@ import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.strict.SourceRequest;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
@@ -95,8 +96,10 @@ final class RpcCall {
             Duration remaining = Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
             timeout = timeout == null || remaining.compareTo(timeout) < 0 ? remaining : timeout;
         }
-        CollectionClient collection =
-                operations().collection(collectionName(), timeout).withHeapListener(this::chargeResult);
+        CollectionClient collection = operations()
+                .collection(collectionName(), timeout)
+                .withHeapListener(this::chargeResult)
+                .withSource(new SourceRequest(timeout(), this::body));
         return isAtomic ? collection.atomic() : collection;
     }
 

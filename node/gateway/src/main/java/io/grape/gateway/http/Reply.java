@@ -49,7 +49,8 @@ public record Reply(int status, Map<String, String> headers, Body body) {
         Reply reply = json(
                 failure.status(),
                 Trees.object("status", Trees.object().put("error", message)).put("time", elapsedSeconds));
-        return failure.status() == 429 ? reply.withHeader("Retry-After", "1") : reply;
+        int seconds = failure.retryAfterSeconds();
+        return seconds > 0 ? reply.withHeader("Retry-After", Integer.toString(seconds)) : reply;
     }
 
     /** Returns a copy with one more header. */

@@ -16,6 +16,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Names;
+import io.grape.model.strict.SourceRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -155,7 +156,10 @@ final class RestCall {
     }
 
     CollectionClient collection() {
-        CollectionClient collection = operations().collection(name(), timeout).withHeapListener(call::charge);
+        CollectionClient collection = operations()
+                .collection(name(), timeout)
+                .withHeapListener(call::charge)
+                .withSource(new SourceRequest(timeout, call::body));
         return isAtomic ? collection.atomic() : collection;
     }
 

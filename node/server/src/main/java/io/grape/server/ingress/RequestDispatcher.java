@@ -29,6 +29,7 @@ import io.grape.server.security.CollectionAuthorizer;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
+import io.grape.store.admission.StrictWrites;
 import io.grape.store.admission.UpdateValidator;
 import io.grape.store.admission.WriteValidator;
 import io.grape.store.group.HostedGroup;
@@ -57,6 +58,7 @@ final class RequestDispatcher {
     private final HostedGroups groups;
     private final ClusterState cluster;
     private final WriteValidator writeValidator;
+    private final StrictWrites strictWrites;
     private final AdmissionQueue admission;
     private final GroupResolver groupResolver;
     private final RequestAssembler assembler;
@@ -100,12 +102,13 @@ final class RequestDispatcher {
         this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes(), context.disk());
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
+        this.strictWrites = new StrictWrites(groups, replies::principal);
         UpdateValidator updateValidator =
                 new UpdateValidator(Runtime.getRuntime().maxMemory());
         this.admission = new AdmissionQueue(
                 context.admission(),
-                (update, group) -> updateValidator.validate(
-                        update, group.data(), groups.dataGroups().size()),
+                (update, group) -> strictWrites.checkUpdate(
+                        update, group, updateValidator.validate(update, group.data(), groups.dataGroups().size())),
                 this::offerWrite,
                 replies);
         this.inlineHandlers = InlineHandlers.create(
@@ -370,6 +373,9 @@ final class RequestDispatcher {
         ErrorCode code = writeValidator.validate(request, group.state());
         if (code == ErrorCode.UNKNOWN_COLLECTION && groups.isCollectionPropagating(group, request.collectionId())) {
             return ErrorCode.BACK_PRESSURE;
+        }
+        if (code == ErrorCode.OK) {
+            code = strictWrites.check(request, group, requestNs);
         }
         if (code != ErrorCode.OK) {
             return code;

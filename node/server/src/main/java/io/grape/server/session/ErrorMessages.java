@@ -87,6 +87,8 @@ public final class ErrorMessages {
             case WRITE_TOO_EXPENSIVE -> "the write would take too much time or heap; divide it into several";
             case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";
             case FILTER_TOO_WIDE -> "a part of the filter would be ignored; correct it, or list the ids";
+            case STRICT_MODE_VIOLATION -> "the collection's strict mode forbids the request; change either of them";
+            case RATE_LIMITED -> "the collection's rate limit is exceeded; retry later";
             case EMPTY_BATCH -> "the batch must contain at least one point";
             case PAYLOAD_TOO_LARGE -> "a payload exceeds the node's maximum payload size; make it smaller";
             case MALFORMED_REQUEST -> "the request body cannot be decoded; correct its syntax and field types";
@@ -132,7 +134,7 @@ public final class ErrorMessages {
             case NOT_LEADER, QUARANTINED, LEADERSHIP_LOST, NOT_OWNER -> 0;
             case BACK_PRESSURE -> 10;
             case MIGRATING, POSITION_NOT_REACHED -> 50;
-            case NODE_STOPPING, SESSION_LIMIT, STORAGE_FULL, MEMORY_LIMIT -> 1_000;
+            case NODE_STOPPING, SESSION_LIMIT, RATE_LIMITED, STORAGE_FULL, MEMORY_LIMIT -> 1_000;
             default -> NO_RETRY;
         };
     }

@@ -72,12 +72,17 @@ final class DamageCheck {
         } catch (DamagedPointException needed) {
             throw DamagedPoints.error(collection, needed);
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !state.quarantine().enterIfCorrupt(ex)) {
-                throw ex;
-            }
-            // The retry finds the new store, or learns that the collection is dropped or the replica quarantined.
-            throw new GrapeException(ErrorCode.BACK_PRESSURE, "the collection's store is unavailable; retry", ex);
+            throw unavailable(ex, state);
         }
+    }
+
+    /** Returns the exception to throw if reading a store fails before the log. */
+    static RuntimeException unavailable(VectorsException ex, DataStateMachine state) {
+        if (ex.reason() != Reason.STORE_CLOSED && !state.quarantine().enterIfCorrupt(ex)) {
+            return ex;
+        }
+        // The retry finds the new store, or learns that the collection is dropped or the replica quarantined.
+        return new GrapeException(ErrorCode.BACK_PRESSURE, "the collection's store is unavailable; retry", ex);
     }
 
     /** Makes the store find damage that nothing has read yet. */

@@ -45,13 +45,13 @@ public final class UpdateValidator {
     }
 
     /**
-     * Checks the operations of one request.
+     * Checks the operations of one request, and returns them.
      *
      * @param state the group's state, which may change concurrently
      * @param replicas number of data groups on this node, each of which may be applying an update
      * @throws GrapeException if the request must be rejected
      */
-    public void validate(RequestView request, DataStateMachine state, int replicas) {
+    public List<Update> validate(RequestView request, DataStateMachine state, int replicas) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
@@ -79,6 +79,7 @@ public final class UpdateValidator {
         }
         DamageCheck.check(operations, collection, state);
         // Vector names and shapes are checked only in apply, so that a retry gets its recorded outcome.
+        return operations;
     }
 
     private static List<Update> decode(JsonNode tree, int featureVersion) {

@@ -11,6 +11,7 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.shards.ShardHash;
 import java.util.ArrayList;
@@ -222,6 +223,10 @@ public final class CatalogEditor {
         return requested.indexes().entrySet().stream()
                         .allMatch(index -> satisfies(actual.indexes().get(index.getKey()), index.getValue()))
                 && actual.sharding() == requested.sharding()
+                && actual.options()
+                        .path(StrictMode.OPTION)
+                        .properties()
+                        .containsAll(requested.options().path(StrictMode.OPTION).properties())
                 && (requested.expiryField() == null || Objects.equals(requested.expiryField(), actual.expiryField()))
                 && actual.metadata()
                         .properties()

@@ -2,28 +2,48 @@ package io.grape.store.catalog;
 
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** A collection's definition and the store that holds this replica's points. Immutable, apart from the store. */
+/** A collection's definition and the store that holds this replica's points. Immutable, apart from the store and the token buckets. */
 public final class Collection extends CollectionDescriptor {
     private final CollectionStore store;
     private final @Nullable Column defaultColumn;
     private final @Nullable VectorColumn defaultVector;
     private final long[] nameHashes;
+    private final @Nullable StrictLimits strictLimits;
 
     /** Creates a collection whose store has the columns of the definition's schema. */
     public Collection(CollectionDefinition definition, CollectionStore store) {
+        this(definition, store, StrictLimits.of(definition.schema()));
+    }
+
+    private Collection(CollectionDefinition definition, CollectionStore store, @Nullable StrictLimits strictLimits) {
         super(definition);
+        this.strictLimits = strictLimits;
         this.store = store;
         VectorColumn vector = definition.schema().denseDefault();
         this.defaultVector = vector;
         this.defaultColumn = vector == null ? null : WireConversions.column(vector);
-        this.nameHashes =
-                definition.names().stream().mapToLong(Names::hash).sorted().toArray();
+        this.nameHashes = LongStream.concat(LongStream.of(0), definition.names().stream().mapToLong(Names::hash))
+                .map(hash -> StrictMode.requestHash(hash, definition.schema()))
+                .sorted()
+                .toArray();
+    }
+
+    /** Returns a copy with another store of the same points. It shares this collection's token buckets. */
+    public Collection withStore(CollectionStore replacement) {
+        return new Collection(definition(), replacement, strictLimits);
+    }
+
+    /** Returns the limits of strict mode, or null unless it is enabled. */
+    public @Nullable StrictLimits strictLimits() {
+        return strictLimits;
     }
 
     /** Returns the local store. */
@@ -43,7 +63,7 @@ public final class Collection extends CollectionDescriptor {
         return defaultColumn == null ? 0 : defaultColumn.dimension();
     }
 
-    /** Returns whether a request's {@link Names#hash} is 0 or is that of this collection's name or one of its aliases. */
+    /** Returns whether a request's {@link StrictMode#requestHash} is 0, or fits this collection's names and schema. */
     public boolean matchesName(long nameHash) {
         return nameHash == 0 || Arrays.binarySearch(nameHashes, nameHash) >= 0;
     }

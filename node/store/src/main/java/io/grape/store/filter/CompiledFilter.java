@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +52,9 @@ public final class CompiledFilter {
     /** Cost of analyzing one character of stored text. */
     private static final int ANALYSIS_COST = 256;
 
+    /** Bounds the recursion that factoring adds to a filter's own depth. */
+    private static final int MAX_FACTORED_EQUALITIES = 32;
+
     private final CollectionSchema schema;
     private final PayloadReader payloads = new PayloadReader();
     private final Map<TextAnalysis, TextAnalyzer> analyzers;
@@ -61,6 +63,8 @@ public final class CompiledFilter {
     private boolean agreesWithIndexes = true;
     /** Whether the condition being compiled is inside an odd number of negations. */
     private boolean isNegated;
+    /** The number of equalities that have been factored out of the condition being compiled. */
+    private int factoredEqualities;
     /** The meter of the running test. */
     private WorkMeter meter = WorkMeter.UNLIMITED;
 
@@ -187,7 +191,8 @@ public final class CompiledFilter {
     private Predicate<Subject> unmeteredCondition(Filter filter, PathScope scope) {
         return switch (filter) {
             case Filter.And and -> atLeast(and.filters().size(), and.filters(), scope);
-            case Filter.Or or -> atLeast(1, mergeEqualities(or.filters()), scope);
+            case Filter.Or or -> anyOf(or.filters(), scope);
+            case Filter.AtLeast some when some.count() == 1 -> anyOf(some.filters(), scope);
             case Filter.AtLeast some -> atLeast(some.count(), some.filters(), scope);
             case Filter.Not not -> {
                 isNegated = !isNegated;
@@ -219,26 +224,67 @@ public final class CompiledFilter {
         };
     }
 
-    /** Turns alternative equalities on one path into one set lookup, so that their number does not multiply a scan. */
-    private static List<Filter> mergeEqualities(List<Filter> alternatives) {
-        // Strings as keys keep the map fast if a client chooses paths with equal hashes.
-        Map<String, List<Filter.Match>> byTypeAndPath = new LinkedHashMap<>();
-        List<Filter> merged = new ArrayList<>();
-        for (Filter filter : alternatives) {
-            if (filter instanceof Filter.Match match && !(match.value() instanceof Boolean)) {
-                byTypeAndPath
-                        .computeIfAbsent(match.value().getClass() + " " + match.path(), _ -> new ArrayList<>())
-                        .add(match);
-            } else {
-                merged.add(filter);
+    private Predicate<Subject> anyOf(List<Filter> alternatives, PathScope scope) {
+        Alternatives.Factored factored = factoredEqualities < MAX_FACTORED_EQUALITIES
+                ? Alternatives.factor(alternatives)
+                : new Alternatives.Factored(List.of(), alternatives);
+        List<Predicate<Subject>> tests = new ArrayList<>(1);
+        Alternatives.mergeEqualities(factored.others()).forEach(filter -> tests.add(condition(filter, scope)));
+        factored.branches().forEach(branch -> tests.add(branch(branch, scope)));
+        return point -> {
+            for (Predicate<Subject> test : tests) {
+                if (test.test(point)) {
+                    return true;
+                }
             }
+            return false;
+        };
+    }
+
+    /** Tests only the remainders whose equality holds. */
+    private Predicate<Subject> branch(Alternatives.Branch branch, PathScope scope) {
+        PayloadPath path = branch.first().path();
+        if (scope.isRoot()) {
+            payloads.require(path);
         }
-        for (List<Filter.Match> matches : byTypeAndPath.values()) {
-            merged.add(new Filter.MatchAny(
-                    matches.getFirst().path(),
-                    matches.stream().map(Filter.Match::value).toList()));
+        ValueRules rules = rulesFor(branch.first(), scope);
+        // Several spellings of a UUID have one key.
+        Map<Object, List<Filter>> remainders = new HashMap<>();
+        branch.remainders().forEach((operand, filters) -> remainders
+                .computeIfAbsent(rules.operandKey(operand), _ -> new ArrayList<>(1))
+                .addAll(filters));
+        Map<Object, Predicate<Subject>> tests = new HashMap<>();
+        factoredEqualities++;
+        remainders.forEach((key, filters) -> tests.put(key, anyOf(filters, scope)));
+        factoredEqualities--;
+        Class<?> type = branch.first().value().getClass();
+        return point -> {
+            for (Object key : presentKeys(path.values(point.payload()), tests.keySet(), type, rules)) {
+                if (Objects.requireNonNull(tests.get(key)).test(point)) {
+                    return true;
+                }
+            }
+            return false;
+        };
+    }
+
+    /** Returns those keys, all of one type, that equal some value or array element. */
+    private Set<Object> presentKeys(List<JsonNode> values, Set<Object> keys, Class<?> type, ValueRules rules) {
+        SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values, rules);
+        if (sorted != null && keys.size() <= values.getFirst().size()) {
+            meter.charge((long) CONDITION_COST * keys.size());
+            return keys.stream().filter(sorted::contains).collect(Collectors.toSet());
         }
-        return merged;
+        meter.charge(CONDITION_COST + (long) VALUE_COST * values.size());
+        Set<Object> present = new HashSet<>();
+        scan(values, 1, value -> {
+            Object key = rules.key(value);
+            if (key != null && type.isInstance(key) && keys.contains(key)) {
+                present.add(key);
+            }
+            return present.size() == keys.size();
+        });
+        return present;
     }
 
     private Predicate<Subject> atLeast(int count, List<Filter> filters, PathScope scope) {
@@ -398,6 +444,10 @@ public final class CompiledFilter {
     }
 
     private static Predicate<JsonNode> isOneOf(List<Object> operands, ValueRules rules) {
+        if (operands.size() == 1) {
+            Object only = rules.operandKey(operands.getFirst());
+            return value -> only.equals(rules.key(value));
+        }
         // One set would compare a key with every operand of another type that has the same hash.
         Map<Class<?>, Set<Object>> byType = Map.copyOf(operands.stream()
                 .map(rules::operandKey)

@@ -4,6 +4,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
+import io.grape.store.filter.Alternatives;
 import io.grape.store.filter.PathScope;
 import io.grape.vectors.query.StoreView;
 import java.io.IOException;
@@ -91,11 +92,18 @@ final class FilterPlanner {
     }
 
     private Matches union(List<Filter> filters, PathScope scope) throws IOException {
-        Matches result = Matches.exactly(new RoaringBitmap());
-        for (Filter filter : filters) {
-            result = result.or(plan(filter, scope));
+        Alternatives.Lookups lookups = Alternatives.lookups(filters);
+        RoaringBitmap certain = new RoaringBitmap();
+        RoaringBitmap possible = new RoaringBitmap();
+        for (Filter filter : lookups.exact()) {
+            Matches matches = plan(filter, scope);
+            certain.or(matches.certain());
+            possible.or(matches.possible());
         }
-        return result;
+        for (List<Filter> superset : lookups.supersets()) {
+            possible.or(intersection(superset, scope).possible());
+        }
+        return new Matches(certain, possible);
     }
 
     private Matches find(List<PointId> ids) {

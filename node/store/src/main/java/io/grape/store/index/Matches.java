@@ -21,10 +21,6 @@ record Matches(RoaringBitmap certain, RoaringBitmap possible) {
         return new Matches(RoaringBitmap.and(certain, other.certain), RoaringBitmap.and(possible, other.possible));
     }
 
-    Matches or(Matches other) {
-        return new Matches(RoaringBitmap.or(certain, other.certain), RoaringBitmap.or(possible, other.possible));
-    }
-
     /** Combines these bounds with other bounds on the same rows. */
     Matches tighten(Matches other) {
         return new Matches(RoaringBitmap.or(certain, other.certain), RoaringBitmap.and(possible, other.possible));

@@ -93,6 +93,7 @@ final class GetHandler implements ReadHandler {
             return Rejections.invalidBatchSize(
                     request, count, "points", context.limits().maxBatchPoints());
         }
+        StrictReads.admit(request, collection, meter, count);
         long index = group.appliedIndex().getAsLong();
         GetReplyEncoder.PointsEncoder entries = getReply.wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(sessionId)

@@ -67,6 +67,7 @@ final class QueryHandler implements ReadHandler {
         if (!collection.matchesName(query.nameHash())) {
             return ErrorCode.STALE_CATALOG;
         }
+        StrictReads.admitStages(request, collection, meter, stages);
         StageShards shards = new StageShards(stages, group.data().shards(), collection.id());
         long index = group.appliedIndex().getAsLong();
         StoreView view = views.get(group.groupId(), collection).begin();

@@ -145,6 +145,12 @@ public final class QueryWorker implements Agent {
             return Objects.requireNonNull(current).trace;
         }
 
+        @Override
+        @HotPath
+        public boolean isRestarted() {
+            return Objects.requireNonNull(current).level > 0;
+        }
+
         private ErrorCode reject(RequestView request, Throwable failure) {
             if (failure instanceof GrapeException rejection) {
                 return request.reject(rejection.code(), String.valueOf(rejection.getMessage()));

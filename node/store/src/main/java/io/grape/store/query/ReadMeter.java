@@ -7,4 +7,9 @@ import io.grape.vectors.query.WorkMeter;
 interface ReadMeter extends WorkMeter {
     /** Returns the trace of the running read, to which the handler reports its plan and the rows that it read. */
     RequestTrace trace();
+
+    /** Returns whether the read has run before, and was stopped to let shorter ones pass. */
+    default boolean isRestarted() {
+        return false;
+    }
 }

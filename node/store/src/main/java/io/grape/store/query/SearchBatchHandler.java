@@ -71,6 +71,7 @@ final class SearchBatchHandler implements ReadHandler {
         }
         long index = group.appliedIndex().getAsLong();
         int queries = length / (collection.dimension() * Float.BYTES);
+        StrictReads.admitSearches(request, collection, meter, queries, batch.k(), batch.ef(), batch.exact());
         StoreView view = views.get(group.groupId(), collection).begin();
         int hits;
         try {

@@ -64,6 +64,7 @@ final class SearchHandler implements ReadHandler {
         if (code != ErrorCode.OK || collection == null) {
             return code;
         }
+        StrictReads.admitSearches(request, collection, meter, 1, search.k(), search.ef(), search.exact());
         long index = group.appliedIndex().getAsLong();
         StoreView view = views.get(group.groupId(), collection).begin();
         try {

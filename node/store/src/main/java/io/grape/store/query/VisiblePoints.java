@@ -31,7 +31,7 @@ public final class VisiblePoints {
 
     /** Returns the number of points in one collection of a data group, or 0 if it has been dropped. */
     @SuppressWarnings("ReferenceEquality") // every change creates a new instance
-    static long count(DataStateMachine data, int collectionId, WorkMeter meter) {
+    public static long count(DataStateMachine data, int collectionId, WorkMeter meter) {
         OwnedShards owned = data.shards();
         while (true) {
             ReadableShards readable = owned.readableShards();

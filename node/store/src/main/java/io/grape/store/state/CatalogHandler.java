@@ -20,6 +20,7 @@ import io.grape.model.schema.Names;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.store.catalog.CatalogCost;
@@ -31,6 +32,7 @@ import io.grape.store.request.AnalysisVersions;
 import io.grape.store.request.Rejections;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Handles the requests that change the catalog. Whether a change fits the catalog is checked only when the entry is
@@ -57,6 +59,11 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         default Stream<PayloadIndex> indexes() {
             return Stream.empty();
         }
+
+        /** Returns the collection options that the request sets. */
+        default Stream<ObjectNode> options() {
+            return Stream.empty();
+        }
     }
 
     private record Create(String name, CollectionSchema schema, boolean mustBeNew) implements Edit {
@@ -68,6 +75,11 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         @Override
         public Stream<PayloadIndex> indexes() {
             return schema.indexes().values().stream();
+        }
+
+        @Override
+        public Stream<ObjectNode> options() {
+            return Stream.of(schema.options());
         }
 
         @Override
@@ -93,6 +105,13 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         }
 
         @Override
+        public Stream<ObjectNode> options() {
+            return changes.stream()
+                    .flatMap(change ->
+                            change instanceof SchemaChange.SetOptions set ? Stream.of(set.options()) : Stream.empty());
+        }
+
+        @Override
         public void applyTo(CatalogEditor editor) {
             editor.alter(collectionId, changes);
         }
@@ -107,6 +126,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                     && edit.vectors().anyMatch(spec -> spec.datatype() == Datatype.TURBO4)) {
                 throw Rejections.inactiveFeature("datatype turbo4", state.featureVersion());
             }
+            edit.options().forEach(options -> StrictSchemas.checkOptions(options, state.featureVersion()));
             edit.indexes().forEach(index -> AnalysisVersions.checkIndex(index, state.featureVersion()));
             if (edit instanceof Create create
                     && create.schema().sharding() == Sharding.BY_KEY
@@ -120,6 +140,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
                         alter.changes().size(), (long) target.encodedDefinition().length + request.length());
+                StrictSchemas.checkIndexCount(alter.changes(), target.schema());
             }
             // A replica that cannot create the files of a committed collection must stop.
             if (request.operation() == Operation.CREATE_COLLECTION
@@ -145,6 +166,10 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             entry = editor.finish();
             if (entry != null && state.featureVersion() >= FeatureVersion.RELEASE_0_3) {
                 CatalogCost.checkValues(state.catalog(), entry);
+            } else if (entry != null
+                    && entry.changed().stream().anyMatch(changed -> changed.schema().options().has(StrictMode.OPTION))) {
+                // Release 0.2.0 rejects the option as unknown.
+                throw ModelException.malformed("strict mode is not supported; remove " + StrictMode.OPTION);
             }
         } catch (GrapeException rejected) {
             outcome.finishRejected(reject(request, rejected));

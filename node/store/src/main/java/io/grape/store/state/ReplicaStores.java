@@ -146,7 +146,7 @@ public final class ReplicaStores {
 
     /** Replaces a collection's store with one that holds the same points, and discards the old one. Call between entries. */
     public void replace(Collection collection, CollectionStore store) {
-        publish(collections.with(new Collection(collection.definition(), store)), List.of(collection));
+        publish(collections.with(collection.withStore(store)), List.of(collection));
     }
 
     /** Discards all stores of a replica that is being deleted. */

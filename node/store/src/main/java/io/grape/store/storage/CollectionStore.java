@@ -107,6 +107,16 @@ public interface CollectionStore extends AutoCloseable {
         return 0;
     }
 
+    /** Estimates the bytes of the live vectors, without padding or indexes. Thread-safe. */
+    default long vectorBytes() {
+        return 0;
+    }
+
+    /** Estimates the bytes of the live payloads. Thread-safe. */
+    default long payloadBytes() {
+        return 0;
+    }
+
     /** Returns an order-independent hash of the id, version, payload and vectors of all live points, for comparing replicas. */
     long stateHash();
 

@@ -206,6 +206,16 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
+    public long vectorBytes() {
+        return store.vectorBytes();
+    }
+
+    @Override
+    public long payloadBytes() {
+        return store.payloadBytes();
+    }
+
+    @Override
     public long scrub(long maxBytes) {
         return store.scrub(maxBytes);
     }

@@ -55,6 +55,12 @@ public final class RequestTrace {
         resumedNs = tracer.clock.nanoTime();
     }
 
+    /** Returns the monotonic time of the last {@link #resume}. */
+    @HotPath
+    public long resumedNs() {
+        return resumedNs;
+    }
+
     /** Records that the thread stops running the request. */
     @HotPath
     public void pause() {
