@@ -418,7 +418,7 @@ class CodecTest {
     schema | {sparse_vectors: {'a/b': {}}} | VALIDATION_FAILED | "a/b"
     schema | {payload_schema: {a: {type: 'text', tokenizer: 'multilingual', analysis_version: 1}}} | VALIDATION_FAILED | analysis_version
     schema | {sharding_method: 'other'} | MALFORMED_REQUEST | sharding_method
-    schema | {strict_mode_config: {enabled: true}} | BAD_REQUEST | strict mode
+    schema | {strict_mode_config: {max_query_limit: 0}} | VALIDATION_FAILED | max_query_limit
     """)
     void rejectsWithCodeAndReason(String kind, String body, ErrorCode code, String reason) {
         Syntax<?> syntax = switch (kind) {
