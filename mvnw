@@ -1,12 +1,30 @@
 #!/bin/sh
-# Runs the Maven in MAVEN_HOME or on PATH with JDK 25, whatever the default JDK is. Does not download Maven.
+# Runs Maven with JDK 25, whatever the default JDK is. Without a Maven in MAVEN_HOME or on PATH, it downloads the pinned
+# version to ~/.m2/wrapper.
+#
+#   GRAPE_MAVEN=pinned  ignores an installed Maven
+#   MVNW_REPOURL        mirror of Maven Central from which Maven is downloaded
+maven_version=3.9.16
+maven_sha512=ed41650d42485cfc243fad22158caf9cbb5dc408ce7a09ddb94dd42a019de929ca43065bfa450612cf12bf78b5cafa3884b96c090de326ff590448c933454af3
+
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/bin/find-jdk"
 find_jdk || exit 69
 if [ -n "${MAVEN_HOME:-}" ] && [ -x "$MAVEN_HOME/bin/mvn" ]; then
     mvn=$MAVEN_HOME/bin/mvn
 else
-    mvn=$(command -v mvn) || { echo "grape: Maven was not found. Install Maven 3.8.6 or later, or set MAVEN_HOME." >&2; exit 69; }
+    mvn=$(command -v mvn)
+fi
+if [ -z "$mvn" ] || [ "${GRAPE_MAVEN:-}" = pinned ]; then
+    pinned=${HOME:-$here}/.m2/wrapper/apache-maven-$maven_version
+    mvn=$pinned/bin/mvn
+    if [ ! -x "$mvn" ]; then
+        repository=${MVNW_REPOURL:-https://repo.maven.apache.org/maven2}
+        # shellcheck disable=SC2086 # MAVEN_OPTS is a list of arguments, and may name a proxy or a trust store
+        "$JAVA_HOME/bin/java" ${MAVEN_OPTS:-} "$here/.mvn/InstallMaven.java" \
+            "${repository%/}/org/apache/maven/apache-maven/$maven_version/apache-maven-$maven_version-bin.zip" \
+            "$maven_sha512" "$pinned" || exit 69
+    fi
 fi
 # Suppresses warnings about Maven's own use of sun.misc.Unsafe.
 export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"

@@ -180,6 +180,15 @@ class LauncherTest {
     }
 
     @Test
+    void missingJdkIsReportedWithInstructionsBeforeAnyBuild() throws Exception {
+        Path finder = root.resolve("bin/find-jdk");
+        Files.writeString(finder, Files.readString(finder) + "jdk_major() { echo 21; }\n");
+        Outcome outcome = launch(root.resolve("grape"), "demo");
+        assertThat(outcome.exitCode()).isEqualTo(69);
+        assertThat(outcome.output()).contains("JDK 25", "apt install").doesNotContain("building");
+    }
+
+    @Test
     void resolvesSymbolicLinks() throws Exception {
         Path absolute = Files.createSymbolicLink(directory.resolve("absolute"), root.resolve("grape"));
         Path relative = Files.createSymbolicLink(directory.resolve("relative"), Path.of("absolute"));
