@@ -14,8 +14,14 @@
     <licenses>
         <license>
             <name>Apache-2.0</name>
+            <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+            <distribution>repo</distribution>
         </license>
     </licenses>
+
+    <developers>
+        <developer><name>The Grape contributors</name></developer>
+    </developers>
 
     <modules>
         <module>platform</module>
@@ -146,6 +152,8 @@
                 <exclusions>
                     <!-- Sends usage statistics to a third party if it is on the class path. -->
                     <exclusion><groupId>net.openhft</groupId><artifactId>chronicle-analytics</artifactId></exclusion>
+                    <!-- Used only for thread affinity on Windows. -->
+                    <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna-platform</artifactId></exclusion>
                 </exclusions>
             </dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
@@ -173,7 +181,14 @@
             <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
             <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
             <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
-            <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
+            <dependency>
+                <groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version>
+                <exclusions>
+                    <!-- Optional support for OpenTelemetry exemplars. -->
+                    <exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-tracer-otel</artifactId></exclusion>
+                    <exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-tracer-otel-agent</artifactId></exclusion>
+                </exclusions>
+            </dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
@@ -226,6 +241,8 @@
                         <archive>
                             <!-- A node reads its version from the manifest. -->
                             <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
+                            <!-- Each module sets this property to its root package. -->
+                            <manifestEntries><Automatic-Module-Name>${grape.module.name}</Automatic-Module-Name></manifestEntries>
                         </archive>
                     </configuration>
                 </plugin>
@@ -264,6 +281,10 @@
                     <configuration>
                         <quiet>true</quiet>
                         <doclint>none</doclint>
+                        <!-- Uses the class path, as the compiler does, although the jars have module names. -->
+                        <legacyMode>true</legacyMode>
+                        <!-- Without an excluded package, that mode omits the source path, on which the flyweights are found. -->
+                        <excludePackageNames>io.grape.client.internal.*</excludePackageNames>
                         <use>false</use>
                         <detectOfflineLinks>false</detectOfflineLinks>
                         <sourceFileExcludes>
@@ -418,7 +439,7 @@
                             <goals><goal>enforce</goal></goals>
                             <configuration>
                                 <rules>
-                                    <requireMavenVersion><version>[3.8.6,)</version><message>Grape needs Maven 3.8.6 or later.</message></requireMavenVersion>
+                                    <requireMavenVersion><version>[3.8.6,)</version><message>Grape needs Maven 3.8.6 or later. With GRAPE_MAVEN=pinned, ./mvnw downloads one.</message></requireMavenVersion>
                                 </rules>
                             </configuration>
                         </execution>
@@ -465,6 +486,44 @@
                         </plugin>
                     </plugins>
                 </pluginManagement>
+            </build>
+        </profile>
+        <profile>
+            <!-- Signs the artifacts and stages them for Maven Central; see "Releasing" in CONTRIBUTING.md. -->
+            <id>central</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-enforcer-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>central-metadata</id>
+                                <goals><goal>enforce</goal></goals>
+                                <configuration>
+                                    <rules>
+                                        <requireProperty><property>project.url</property><message>Maven Central requires url in the root pom.xml.</message></requireProperty>
+                                        <requireProperty><property>project.scm.url</property><message>Maven Central requires scm in the root pom.xml.</message></requireProperty>
+                                    </rules>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-gpg-plugin</artifactId>
+                        <version>3.2.8</version>
+                        <executions>
+                            <execution><goals><goal>sign</goal></goals></execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.sonatype.central</groupId>
+                        <artifactId>central-publishing-maven-plugin</artifactId>
+                        <version>0.12.0</version>
+                        <extensions>true</extensions>
+                    </plugin>
+                </plugins>
             </build>
         </profile>
         <profile>

@@ -11,6 +11,7 @@
     <artifactId>grape-benchmarks</artifactId>
     <name>Grape benchmarks</name>
     <properties>
+        <grape.module.name>io.grape.benchmarks</grape.module.name>
         <!-- A development tool: not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

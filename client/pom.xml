@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-client</artifactId>
     <name>Grape client</name>
+    <description>The Java client: routing, retries and merging of results</description>
     <properties>
+        <grape.module.name>io.grape.client</grape.module.name>
         <maven.compiler.release>${grape.client.release}</maven.compiler.release>
         <!-- These tests start no nodes, so two JVMs can run them. -->
         <forkCount>2</forkCount>

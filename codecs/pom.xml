@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-codecs</artifactId>
     <name>Grape codecs</name>
+    <description>The SBE schema, its flyweights and the operation descriptors</description>
     <properties>
+        <grape.module.name>io.grape.codecs</grape.module.name>
         <maven.compiler.release>${grape.client.release}</maven.compiler.release>
     </properties>
     <dependencies>

@@ -10,6 +10,7 @@
     </parent>
     <artifactId>grape-integrations</artifactId>
     <name>Grape integrations</name>
+    <description>The Spark connector, examples and tests with third-party clients</description>
     <packaging>pom</packaging>
     <modules>
         <module>examples</module>

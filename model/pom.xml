@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-model</artifactId>
     <name>Grape model</name>
+    <description>Points, filters, schemas, updates and queries</description>
     <properties>
+        <grape.module.name>io.grape.model</grape.module.name>
         <maven.compiler.release>${grape.client.release}</maven.compiler.release>
     </properties>
     <dependencies>

@@ -11,6 +11,7 @@
     <artifactId>grape-node</artifactId>
     <packaging>pom</packaging>
     <name>Grape node</name>
+    <description>The parts of a Grape server</description>
     <modules>
         <module>store</module>
         <module>cluster</module>

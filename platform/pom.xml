@@ -12,6 +12,7 @@
     <name>Grape platform</name>
     <description>Files, native memory, checksums, rate limiting and CPU affinity</description>
     <properties>
+        <grape.module.name>io.grape.platform</grape.module.name>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
         <jacoco.check.phase>none</jacoco.check.phase>
     </properties>

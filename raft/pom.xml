@@ -10,6 +10,10 @@
     </parent>
     <artifactId>grape-raft</artifactId>
     <name>Grape raft</name>
+    <description>The Raft core, its journal and its pipeline</description>
+    <properties>
+        <grape.module.name>io.grape.raft</grape.module.name>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>

@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-shards</artifactId>
     <name>Grape shards</name>
+    <description>Shard routing, placement planning and the migration state machine</description>
     <properties>
+        <grape.module.name>io.grape.shards</grape.module.name>
         <maven.compiler.release>${grape.client.release}</maven.compiler.release>
     </properties>
     <dependencies>

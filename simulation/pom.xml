@@ -11,6 +11,7 @@
     <artifactId>grape-simulation</artifactId>
     <name>Grape simulation</name>
     <properties>
+        <grape.module.name>io.grape.simulation</grape.module.name>
         <!-- A development tool: not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

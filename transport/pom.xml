@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-transport</artifactId>
     <name>Grape transport</name>
+    <description>Aeron sessions, flow control and TLS</description>
     <properties>
+        <grape.module.name>io.grape.transport</grape.module.name>
         <maven.compiler.release>${grape.client.release}</maven.compiler.release>
     </properties>
     <dependencies>

@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-vectors</artifactId>
     <name>Grape vectors</name>
+    <description>Off-heap vector storage, SIMD kernels and the graph index</description>
     <properties>
+        <grape.module.name>io.grape.vectors</grape.module.name>
         <!-- The SIMD kernels need C2. -->
         <grape.test.jit/>
     </properties>

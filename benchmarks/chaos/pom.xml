@@ -12,6 +12,7 @@
     <artifactId>grape-chaos</artifactId>
     <name>Grape chaos tests</name>
     <properties>
+        <grape.module.name>io.grape.chaos</grape.module.name>
         <!-- A development tool: not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

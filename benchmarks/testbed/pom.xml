@@ -12,6 +12,7 @@
     <artifactId>grape-testbed</artifactId>
     <name>Grape testbed</name>
     <properties>
+        <grape.module.name>io.grape.testbed</grape.module.name>
         <!-- A development tool: not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

@@ -11,6 +11,7 @@
     <artifactId>grape-examples</artifactId>
     <name>Grape examples</name>
     <properties>
+        <grape.module.name>io.grape.examples</grape.module.name>
         <!-- Not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

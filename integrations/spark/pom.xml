@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-spark</artifactId>
     <name>Grape connector for Apache Spark</name>
+    <description>Writes Spark DataFrames and streams to Grape</description>
     <properties>
+        <grape.module.name>io.grape.spark</grape.module.name>
         <maven.compiler.release>17</maven.compiler.release>
         <!-- One of the test classes is a Spark job. -->
         <maven.compiler.testRelease>17</maven.compiler.testRelease>
@@ -91,6 +93,11 @@
                             </filters>
                             <transformers>
                                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                                <!-- The only bundled library that is not under Apache-2.0. Its jar has no licence file. -->
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                                    <resource>META-INF/LICENSE-protobuf.txt</resource>
+                                    <file>${grape.root}/node/cli/src/dist/licenses/protobuf.txt</file>
+                                </transformer>
                             </transformers>
                         </configuration>
                     </execution>

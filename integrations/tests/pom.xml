@@ -11,6 +11,7 @@
     <artifactId>grape-integration-tests</artifactId>
     <name>Grape integration tests</name>
     <properties>
+        <grape.module.name>io.grape.integrations</grape.module.name>
         <!-- Not published. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>

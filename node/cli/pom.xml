@@ -11,6 +11,9 @@
     <artifactId>grape-cli</artifactId>
     <name>Grape cli</name>
     <description>The command line, the demo and the distribution</description>
+    <properties>
+        <grape.module.name>io.grape.cli</grape.module.name>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-gateway</artifactId></dependency>

@@ -12,6 +12,7 @@
     <name>Grape cluster</name>
     <description>The metadata group, membership, replica placement and shard migration</description>
     <properties>
+        <grape.module.name>io.grape.cluster</grape.module.name>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
         <jacoco.check.phase>none</jacoco.check.phase>
         <!-- These tests start no nodes, so two JVMs can run them. -->

@@ -11,14 +11,29 @@
     <artifactId>grape-gateway</artifactId>
     <name>Grape gateway</name>
     <description>REST and gRPC APIs and the web console, on top of the native client</description>
+    <properties>
+        <grape.module.name>io.grape.gateway</grape.module.name>
+    </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
-        <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
-        <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
+        <dependency>
+            <groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId>
+            <exclusions>
+                <!-- Used only by StatusProto. -->
+                <exclusion><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.grpc</groupId><artifactId>grpc-services</artifactId>
+            <exclusions>
+                <!-- Used only by channelz and binary logs. -->
+                <exclusion><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></exclusion>
+            </exclusions>
+        </dependency>
         <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
         <!-- For the generated classes of Qdrant's API. -->
         <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId></dependency>

@@ -12,6 +12,7 @@
     <name>Grape runtime</name>
     <description>Configuration, wiring and lifecycle of a node, and the embedded API</description>
     <properties>
+        <grape.module.name>io.grape.node</grape.module.name>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
         <jacoco.check.phase>none</jacoco.check.phase>
     </properties>

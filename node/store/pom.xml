@@ -12,6 +12,7 @@
     <name>Grape store</name>
     <description>The replicated state machine: collections, queries and checkpoints</description>
     <properties>
+        <grape.module.name>io.grape.store</grape.module.name>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
         <jacoco.check.phase>none</jacoco.check.phase>
         <!-- These tests start no nodes, so two JVMs can run them. -->

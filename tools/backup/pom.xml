@@ -12,6 +12,7 @@
     <name>Grape backup</name>
     <description>Online backup and restore, to a directory or S3</description>
     <properties>
+        <grape.module.name>io.grape.backup</grape.module.name>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
         <jacoco.check.phase>none</jacoco.check.phase>
     </properties>

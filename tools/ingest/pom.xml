@@ -12,6 +12,7 @@
     <name>Grape import and export</name>
     <description>Resumable import of vector files, and export of collections</description>
     <properties>
+        <grape.module.name>io.grape.ingest</grape.module.name>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
         <jacoco.check.phase>none</jacoco.check.phase>
     </properties>

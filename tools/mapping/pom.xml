@@ -10,7 +10,9 @@
     </parent>
     <artifactId>grape-mapping</artifactId>
     <name>Grape column mapping</name>
+    <description>Maps the columns of a table to points</description>
     <properties>
+        <grape.module.name>io.grape.mapping</grape.module.name>
         <!-- The Spark connector contains this module. -->
         <maven.compiler.release>17</maven.compiler.release>
     </properties>

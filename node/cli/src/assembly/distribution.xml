@@ -31,6 +31,17 @@
         <dependencySet>
             <outputDirectory>lib</outputDirectory>
             <scope>runtime</scope>
+            <excludes>
+                <!-- Annotations for static analysis. -->
+                <exclude>com.google.android:annotations</exclude>
+                <exclude>com.google.code.findbugs:jsr305</exclude>
+                <exclude>com.google.errorprone:error_prone_annotations</exclude>
+                <exclude>com.google.j2objc:j2objc-annotations</exclude>
+                <exclude>org.codehaus.mojo:animal-sniffer-annotations</exclude>
+                <!-- Empty jars. -->
+                <exclude>com.google.guava:listenablefuture</exclude>
+                <exclude>io.grpc:grpc-context</exclude>
+            </excludes>
             <fileMode>0644</fileMode>
         </dependencySet>
     </dependencySets>

@@ -3,6 +3,9 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +74,29 @@ class DistributionIT {
     }
 
     @Test
+    void containsNoUnusedLibraries() throws IOException {
+        assertThat(fileNames(installation.resolve("lib")))
+                .noneMatch(name -> name.matches(".*(jna-platform|common-protos|java-util|otel|error_prone|jsr305).*"));
+    }
+
+    @Test
+    void modulesAreNamedAfterTheirRootPackages() throws IOException {
+        Path lib = installation.resolve("lib");
+        Path[] jars = fileNames(lib).stream()
+                .filter(name -> name.startsWith("grape-"))
+                .map(lib::resolve)
+                .toArray(Path[]::new);
+        List<ModuleDescriptor> modules = ModuleFinder.of(jars).findAll().stream()
+                .map(ModuleReference::descriptor)
+                .toList();
+
+        assertThat(modules).hasSize(jars.length);
+        for (ModuleDescriptor module : modules) {
+            assertThat(module.packages()).isNotEmpty().allMatch(name -> name.startsWith(module.name()));
+        }
+    }
+
+    @Test
     void listsTheLicenceOfEveryLibrary() throws IOException {
         List<String> prefixes = Pattern.compile("`([\\w-]+)\\*`")
                 .matcher(Files.readString(installation.resolve("licenses/THIRD-PARTY.md")))
@@ -81,6 +107,11 @@ class DistributionIT {
         assertThat(installation.resolve("LICENSE")).isNotEmptyFile();
         assertThat(fileNames(installation.resolve("lib")))
                 .allMatch(name -> name.startsWith("grape-") || prefixes.stream().anyMatch(name::startsWith));
+        Pattern.compile("]\\(([\\w.-]+)\\)")
+                .matcher(Files.readString(installation.resolve("licenses/THIRD-PARTY.md")))
+                .results()
+                .forEach(link -> assertThat(installation.resolve("licenses/" + link.group(1)))
+                        .isNotEmptyFile());
     }
 
     private static List<String> fileNames(Path root) throws IOException {

@@ -1,0 +1,41 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  GRAPE_MAVEN: pinned
+
+jobs:
+  slow:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          # The upgrade test builds the previous release.
+          fetch-depth: 0
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # Tests that mount file systems or create network namespaces are skipped without root.
+      - run: sudo --preserve-env=HOME,JAVA_HOME,GRAPE_MAVEN ./mvnw -ntp verify -Pslow --fail-at-end
+      - name: Make the cache and the logs readable
+        if: always()
+        run: sudo find ~/.m2 /tmp -maxdepth 1 \( -name .m2 -o -name 'junit-*' \) -exec chown -R "$USER" {} +
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs
+          path: |
+            verify.log
+            **/target/surefire-reports/*.txt
+            /tmp/junit-*/**/*.log
