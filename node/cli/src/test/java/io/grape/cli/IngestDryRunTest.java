@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -108,6 +109,49 @@ class IngestDryRunTest {
             """)
     void refusesWithRemedy(String arguments, String content, String remedy) throws IOException {
         assertThat(dryRun(arguments, content, ExitCode.CONFIGURATION)).contains(remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            csv   | year,title,price~2001,a,2.5                 | vector [2001.0,2.5]
+            csv   | x0,y0,x1,y1~0.5,1.5,2.5,3.5                 | vector [0.5,2.5]
+            csv   | x1,x0,y1,y0~0.5,1.5,2.5,3.5                 | vector [1.5,0.5]
+            csv   | 7,0.5,1.5,1~8,2.5,3.5,0                     | id 8  vector [2.5,3.5]
+            jsonl | {'a.b':{'c':[0.5,1]},'d':[0.5,2]}           | vector [0.5,1.0]
+            jsonl | {'embedding':'none','box':[0.5,2]}          | vector [0.5,2.0]
+            jsonl | {'payload':{'emb':[0.5,2]}}                 | vector [0.5,2.0]
+            json  | {'a':[{'emb':[1]}],'b':[{'emb':[2]}]}       | vector [2.0]
+            """)
+    void everySuggestedOptionWorks(String format, String content, String expected) throws IOException {
+        Matcher suggestion = Pattern.compile("--[a-z-]+ [\\w.]+( --[a-z-]+ [\\w.]+)*")
+                .matcher(dryRun(format, content, ExitCode.CONFIGURATION));
+        List<String> previews = new ArrayList<>();
+        while (suggestion.find()) {
+            previews.add(dryRun(format + " " + suggestion.group(), content, ExitCode.OK));
+        }
+        assertThat(previews).allMatch(text -> text.contains("vector [")).anyMatch(text -> text.contains(expected));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'dim':4,'blob':'AAAA'}", "{'title':'a'}", "{'embedding':'none','year':1}"})
+    void suggestsNoOptionIfThereIsNoVector(String content) throws IOException {
+        assertThat(dryRun("jsonl", content, ExitCode.CONFIGURATION)).doesNotContain(" --");
+    }
+
+    @Test
+    void base64MatrixMustFitItsRows() throws IOException {
+        String file = "{'matrix':'AACAPwAAAEAAAAA\\/','data':[{'vector':'eJw'},7,{'a':1}],'embedding_dim':%d}";
+        assertThat(dryRun("json", file.formatted(1), ExitCode.OK))
+                .contains("vector [1.0]  payload {'vector':'eJw'}", "vector [0.5]  payload {'a':1}");
+        assertThat(dryRun("json", file.formatted(2), ExitCode.FAULT)).contains("does not hold 2 float32");
+    }
+
+    @Test
+    void binaryWord2vecMustHaveItsDeclaredRows() throws IOException {
+        String rows = " 1~a \0\0\0?1999 \0\0 @";
+        assertThat(dryRun("bin", 2 + rows, ExitCode.OK)).contains("id 1999  vector [2.5]  payload {'word':'1999'}");
+        assertThat(dryRun("bin", 3 + rows, ExitCode.FAULT)).contains("ends in row 2");
+        assertThat(dryRun("bin", 1 + rows, ExitCode.FAULT)).contains("more data follows");
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.Import.Resume;
 import io.grape.ingest.format.Inputs;
+import io.grape.mapping.Suggestions;
 import io.grape.mapping.VectorField;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.Sharding;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -215,10 +217,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         if (column == null || isSparse != (column.spec().kind() == VectorSpec.Kind.SPARSE)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "collection '" + collection.name() + "' has no " + field.describe() + "; add it, or choose from "
-                            + collection.schema().columns().stream()
-                                    .map(other -> "--vector-column " + other.name() + "=" + field.source())
-                                    .toList());
+                    "collection '" + collection.name() + "' has no " + field.describe() + remedy(field, collection));
         }
         Metric metric = request.metric();
         if (!isSparse && metric != null && metric != column.spec().metric()) {
@@ -235,6 +234,16 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                             + collection.name() + "' expects " + column.spec().dimension()
                             + "; check that the same embedding model is used for the whole collection");
         }
+    }
+
+    /** Suggests only the vectors of the collection that can hold the column. */
+    private static String remedy(VectorField field, CollectionInfo collection) {
+        List<String> options = collection.schema().columns().stream()
+                .filter(column -> column.spec().kind().name().equals(field.kind().name())
+                        && column.spec().dimension() == field.dimension())
+                .map(column -> Suggestions.option("--vector-column", column.name() + "=" + field.source()))
+                .toList();
+        return "; add it, or " + (options.isEmpty() ? "import into a new collection" : "choose from " + options);
     }
 
     /** The state of the cluster at the start of a run. */

@@ -15,7 +15,7 @@ public final class SchemaInference {
     public static final String POSITIONAL_PREFIX = "column";
 
     /** In order of preference. Names such as doc_id are absent, because the chunks of a document share them. */
-    private static final List<String> ID_NAMES = List.of("id", "_id", "ids", "point_id", "uuid");
+    private static final List<String> ID_NAMES = List.of("id", "_id", "__id__", "ids", "point_id", "uuid");
 
     private static final Pattern INDEX_NAME = Pattern.compile("|Unnamed: \\d+(\\.\\d+)?|__index_level_\\d+__");
     private static final int MIN_ROWS_TO_JUDGE_IDS = 10;
@@ -137,22 +137,23 @@ public final class SchemaInference {
     private VectorField select(String option, boolean isOnly, List<String> free) {
         int equals = columns.contains(option) ? -1 : option.indexOf('=');
         String source = option.substring(equals + 1);
-        List<String> path = List.of(source.split("\\.", -1));
+        VectorFinder finder = new VectorFinder(sample);
         int dots = columns.contains(source) ? -1 : source.indexOf("..");
         VectorField field;
         if (dots >= 0) {
-            int first = columns.indexOf(resolve("--vector-column", source.substring(0, dots)));
-            int last = columns.indexOf(resolve("--vector-column", source.substring(dots + 2)));
-            List<String> range = new ArrayList<>(columns.subList(first, Math.max(first, last + 1)));
+            List<String> range = finder.range(
+                    resolve("--vector-column", source.substring(0, dots)),
+                    resolve("--vector-column", source.substring(dots + 2)));
             range.retainAll(new HashSet<>(free));
             if (range.isEmpty()) {
                 throw new MappingException(
-                        "--vector-column " + option + " selects no columns; give FIRST..LAST in file order");
+                        "--vector-column " + option + " selects no columns; give numeric columns in file order");
             }
             field = VectorFinder.ofComponents(range);
         } else {
+            List<String> path = finder.pathOf(source);
             boolean isNested = !columns.contains(source) && columns.contains(path.get(0));
-            field = new VectorFinder(sample).require(isNested ? path : List.of(resolve("--vector-column", source)));
+            field = finder.require(isNested ? path : List.of(resolve("--vector-column", source)));
         }
         return field.named(
                 equals >= 0

@@ -3,6 +3,7 @@ package io.grape.mapping;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,8 +76,7 @@ final class VectorFinder {
             }
             if (dense.size() > 1) {
                 throw new MappingException("several columns could be the vector; add one or more of "
-                        + abbreviate(dense.stream().map(VectorFinder::option).toList())
-                        + ", or --vector-column FIRST..LAST");
+                        + abbreviate(dense.stream().map(VectorFinder::option).toList()));
             }
             if (dense.isEmpty() && found.isEmpty()) {
                 dense.add(coordinates(numeric, columns));
@@ -214,21 +214,80 @@ final class VectorFinder {
         }
         return new MappingException(
                 "no valid vector in column '" + String.join(".", path) + "' in the first " + sample.size() + " rows: "
-                        + reason + "; select another with --vector-column COLUMN or --vector-column FIRST..LAST");
+                        + reason + remedy());
     }
 
-    /** Returns a vector for each series of columns such as x0, x1, x2. */
-    private List<VectorField> numberedColumns(List<String> numeric) {
+    /** Names only columns that can be imported as vectors. */
+    private String remedy() {
+        List<VectorField> usable = lists();
+        List<String> numeric = allColumns().stream()
+                .filter(column -> !column.startsWith(SchemaInference.POSITIONAL_PREFIX) && isNumeric(List.of(column)))
+                .toList();
+        usable.addAll(numberedColumns(numeric));
+        return usable.isEmpty()
+                ? "; save each embedding as a list of numbers"
+                : "; to use another column, add one of "
+                        + abbreviate(usable.stream().map(VectorFinder::option).toList());
+    }
+
+    /** Returns the columns and nested members that hold whole vectors. */
+    private List<VectorField> lists() {
+        List<Candidate> candidates = new ArrayList<>();
+        allColumns().forEach(column -> collect(List.of(column), candidates));
+        return new ArrayList<>(candidates.stream().map(Candidate::field).toList());
+    }
+
+    private List<String> allColumns() {
+        return sample.stream().flatMap(row -> row.keySet().stream()).distinct().toList();
+    }
+
+    /** Reverses {@link VectorField#source} for a nested vector, even if the names in its path contain dots. */
+    List<String> pathOf(String source) {
+        return lists().stream()
+                .filter(field -> field.source().equals(source))
+                .map(VectorField::path)
+                .findFirst()
+                .orElse(List.of(source.split("\\.", -1)));
+    }
+
+    /**
+     * Returns the columns of {@code FIRST..LAST}: those of a series such as x0, x1, x2 by number, and otherwise those
+     * that hold numbers in file order.
+     */
+    List<String> range(String first, String last) {
+        List<String> columns = allColumns();
+        for (TreeMap<Integer, String> members : series(columns).values()) {
+            if (members.containsValue(first) && members.containsValue(last)) {
+                return between(List.copyOf(members.values()), first, last);
+            }
+        }
+        List<String> range = between(columns, first, last);
+        range.removeIf(column -> values(List.of(column)).stream().noneMatch(Values::isNumeric));
+        return range;
+    }
+
+    private static List<String> between(List<String> columns, String first, String last) {
+        int start = columns.indexOf(first);
+        return new ArrayList<>(columns.subList(start, Math.max(start, columns.indexOf(last) + 1)));
+    }
+
+    /** Groups the columns whose names end in a number by the rest of the name. */
+    private static Map<String, TreeMap<Integer, String>> series(List<String> columns) {
         Map<String, TreeMap<Integer, String>> series = new LinkedHashMap<>();
-        for (String column : numeric) {
+        for (String column : columns) {
             Matcher matcher = NUMBERED.matcher(column);
             if (matcher.matches()) {
                 series.computeIfAbsent(matcher.group(1), prefix -> new TreeMap<>())
                         .put(Integer.valueOf(matcher.group(2)), column);
             }
         }
+        return series;
+    }
+
+    /** Returns a vector for each series of columns such as x0, x1, x2. */
+    private List<VectorField> numberedColumns(List<String> numeric) {
         List<VectorField> vectors = new ArrayList<>();
-        series.forEach((prefix, members) -> {
+        series(numeric).forEach((prefix, members) -> {
             if (members.size() > 1 && members.lastKey() - members.firstKey() == members.size() - 1) {
                 List<String> components = List.copyOf(members.values());
                 if (prefix.equals(SchemaInference.POSITIONAL_PREFIX)) {
@@ -257,20 +316,24 @@ final class VectorFinder {
                     + option(ofComponents(components)) + " if they are components, " + option(ofComponents(fractional))
                     + " if they are payload, or --id-column "
                     + components.get(fractional.contains(components.get(0)) ? components.size() - 1 : 0)
-                    + " if they are ids");
+                    + " " + option(ofComponents(fractional)) + " if they are ids");
         }
     }
 
-    private static VectorField coordinates(List<String> numeric, List<String> columns) {
-        if (numeric.isEmpty()) {
-            throw new MappingException("no valid vector in the columns " + abbreviate(columns)
-                    + "; add embeddings to the file, or select a list of numbers with --vector-column COLUMN");
+    private VectorField coordinates(List<String> numeric, List<String> columns) {
+        if (!numeric.isEmpty() && numeric.stream().allMatch(column -> column.length() <= 1)) {
+            return ofComponents(numeric);
         }
-        if (numeric.stream().anyMatch(column -> column.length() > 1)) {
-            throw new MappingException("no column holds lists of numbers of one length; if the numeric columns "
-                    + abbreviate(numeric) + " form the vector, add " + option(ofComponents(numeric)));
+        // A single number, such as a dimension or a year, is not worth suggesting.
+        if (numeric.size() > 1) {
+            List<String> range = range(numeric.get(0), numeric.get(numeric.size() - 1));
+            range.retainAll(new HashSet<>(columns));
+            if (range.equals(numeric)) {
+                throw new MappingException("no column holds lists of numbers of one length; if the numeric columns "
+                        + abbreviate(numeric) + " form the vector, add " + option(ofComponents(numeric)));
+            }
         }
-        return ofComponents(numeric);
+        throw new MappingException("no valid vector in the columns " + abbreviate(columns) + remedy());
     }
 
     private boolean isIntegral(String column) {
@@ -299,7 +362,7 @@ final class VectorFinder {
     }
 
     private static String option(VectorField field) {
-        return "--vector-column " + (field.source().matches("[\\w.]+") ? field.source() : "'" + field.source() + "'");
+        return Suggestions.option("--vector-column", field.source());
     }
 
     static String abbreviate(List<String> names) {

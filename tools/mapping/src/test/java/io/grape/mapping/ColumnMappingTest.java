@@ -60,6 +60,7 @@ class ColumnMappingTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {a:[0.5,1], b:[0.5,2]} | | --vector-column a, --vector-column b
+            {'a b':[0.5,1], "c'":[0.5,2]} | | --vector-column 'a b', --vector-column 'c'\\'''
             {year:2001, price:2.5} | | --vector-column year..price
             {column1:7, column2:0.5, column3:1.5} | | --id-column column1
             {price:'1,200'}, {price:'2,100.50'}, {price:'900'} | | no valid vector

@@ -1,5 +1,6 @@
 package io.grape.ingest.format;
 
+import io.grape.mapping.Suggestions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,7 +51,7 @@ final class ArrayTable implements Table {
                             ? "there is no dataset '" + wanted + "'"
                             : "the matrices differ in length")
                     + "; add one of "
-                    + all.stream().map(array -> "--dataset " + array.name()).toList());
+                    + all.stream().map(array -> Suggestions.option("--dataset", array.name())).toList());
         }
         requireMatrix(file, matrices.getFirst());
         List<NamedArray> columns = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.grape.ingest.format;
 import io.grape.ingest.format.ArrayTable.Cursor;
 import io.grape.ingest.format.ArrayTable.NamedArray;
 import io.grape.ingest.gvec.VectorFile;
+import io.grape.mapping.Suggestions;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -127,8 +128,8 @@ final class BinaryArrays {
         if (!ElementType.isSupported(dtype) || shape.isEmpty() || shape.size() > 3) {
             return new NamedArray(name, shape, _ -> {
                 throw file.unsupported("array '" + name + "' with dtype '" + dtype + "' and shape " + shape
-                        + " is not supported; save it with astype(str) or astype('float32') and 1 to 3 dimensions, or add --drop-column "
-                        + name);
+                        + " is not supported; save it with astype(str) or astype('float32') and 1 to 3 dimensions, or add "
+                        + Suggestions.option("--drop-column", name));
             });
         }
         ElementType type = ElementType.parse(dtype);

@@ -31,6 +31,10 @@ record ElementType(char kind, int bytes, ByteOrder order) {
                 dtype.charAt(0) == '>' ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
     }
 
+    Object readList(byte[] elements) {
+        return readList(ByteBuffer.wrap(elements).order(order));
+    }
+
     /** Reads the rest of a buffer as a list, without losing precision. */
     Object readList(ByteBuffer buffer) {
         int count = buffer.remaining() / bytes;

@@ -37,6 +37,8 @@ public enum InputFormat {
     JSONL,
     /** The text formats of GloVe, word2vec and fastText. */
     GLOVE,
+    /** The binary format of word2vec. */
+    WORD2VEC,
     /** Grape's labelled vectors. */
     GVEC,
     /** HDF5 datasets. */
@@ -99,6 +101,9 @@ public enum InputFormat {
     }
 
     private static @Nullable InputFormat byContent(String prefix) {
+        if (Word2VecTable.matches(prefix)) {
+            return WORD2VEC;
+        }
         if (prefix.chars().anyMatch(c -> c < '\t')) {
             return null;
         }
@@ -110,6 +115,11 @@ public enum InputFormat {
             return JSON;
         }
         return line.contains("\t") ? TSV : line.contains(",") ? CSV : null;
+    }
+
+    /** Returns whether rows can have a word as their id. */
+    boolean hasWords() {
+        return this == GLOVE || this == WORD2VEC;
     }
 
     Table open(OpenFile file, ReadOptions options) throws IOException {
@@ -128,6 +138,7 @@ public enum InputFormat {
             case JSON -> JsonDocuments.open(file, options);
             case JSONL -> new JsonLinesTable(file);
             case GLOVE -> new WordTable(file);
+            case WORD2VEC -> new Word2VecTable(file);
             case GVEC -> BinaryArrays.gvec(file);
             case PARQUET -> new ParquetTable(file, options);
         };

@@ -3,6 +3,7 @@ package io.grape.ingest.format;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.mapping.Ids;
+import io.grape.mapping.Suggestions;
 import io.grape.mapping.VectorField;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionSchema;
@@ -79,8 +80,8 @@ public final class Inputs {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
                         other.path() + " and " + file.path() + " both start with the id " + file.leadingId()
-                                + "; use --generate-ids to keep every row, or --id-column "
-                                + file.mapping().idColumn()
+                                + "; use --generate-ids to keep every row, or "
+                                + Suggestions.option("--id-column", String.valueOf(file.mapping().idColumn()))
                                 + " to keep one row per id");
             }
         }
@@ -237,7 +238,7 @@ public final class Inputs {
                     .filter(names -> !names.isEmpty())
                     .distinct()
                     .forEach(names ->
-                            lines.add("  other datasets, not read (see --dataset): " + String.join(", ", names)));
+                            lines.add("  other datasets, not read: " + String.join(", ", names)));
         });
         skipped.forEach(note -> lines.add("Skipped " + note));
         return lines;

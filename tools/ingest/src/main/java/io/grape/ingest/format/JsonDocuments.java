@@ -12,7 +12,7 @@ final class JsonDocuments {
     static Table open(OpenFile file, ReadOptions options) throws IOException {
         Table table = find(file, options);
         if (options.dataset() != null && !(table instanceof JsonObjectTable)) {
-            throw ReadOptions.noEffect(file, "--dataset", "the rows are not within an object");
+            throw ReadOptions.noEffect(file, "--dataset", "the file has only one table");
         }
         return table;
     }
@@ -36,6 +36,10 @@ final class JsonDocuments {
         }
         if (first != JsonToken.START_OBJECT) {
             return new JsonLinesTable(file);
+        }
+        Table matrix = Base64MatrixTable.tryOpen(file);
+        if (matrix != null) {
+            return matrix;
         }
         JsonOutline root = JsonOutline.read(probe);
         boolean isOneLine = probe.currentLocation().getLineNr() == 1;

@@ -1,6 +1,7 @@
 package io.grape.ingest.format;
 
 import io.grape.mapping.SchemaInference;
+import io.grape.mapping.Suggestions;
 import io.grape.mapping.Values;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,7 @@ final class JsonObjectTable implements Table {
         String choices = "; add one of "
                 + tables.stream()
                         .limit(20)
-                        .map(table -> "--dataset " + table.location())
+                        .map(table -> Suggestions.option("--dataset", table.location()))
                         .toList();
         rows = tables.stream()
                 .filter(table -> dataset == null || table.location().equals(dataset))
@@ -72,7 +73,7 @@ final class JsonObjectTable implements Table {
             }
         } else if (node.bytes() <= MAX_CONSTANT_BYTES
                 && (node.isObject() || node.tables().isEmpty())) {
-            try (InputStream text = textAt(node)) {
+            try (InputStream text = file.textAt(node.offset())) {
                 put(
                         constants,
                         node.name(),
@@ -89,14 +90,8 @@ final class JsonObjectTable implements Table {
                 && rows.children().stream().anyMatch(JsonOutline::isObject);
     }
 
-    private InputStream textAt(JsonOutline node) throws IOException {
-        InputStream text = file.text();
-        text.skipNBytes(node.offset());
-        return text;
-    }
-
     private JsonParser seek(JsonOutline node) throws IOException {
-        JsonParser parser = file.own(JsonValues.JSON.createParser(textAt(node)));
+        JsonParser parser = file.own(JsonValues.JSON.createParser(file.textAt(node.offset())));
         parser.nextToken();
         return parser;
     }

@@ -67,6 +67,13 @@ final class OpenFile implements AutoCloseable {
         return in;
     }
 
+    /** Opens the {@link #text} at an offset in bytes. */
+    InputStream textAt(long offset) throws IOException {
+        InputStream in = text();
+        in.skipNBytes(offset);
+        return in;
+    }
+
     private static boolean startsWith(InputStream in, String hex) throws IOException {
         in.mark(hex.length());
         byte[] prefix = in.readNBytes(hex.length() / 2);

@@ -141,7 +141,7 @@ public final class RowSource implements AutoCloseable {
             values.put(mapping.payloadColumn(), members);
         }
         Map<String, @Nullable Object> payload = mapping.payload(values, id);
-        if (source.format() == InputFormat.GLOVE
+        if (source.format().hasWords()
                 && id instanceof Long
                 && options.columns().droppedColumns().isEmpty()) {
             // Words such as "1999" are valid ids, but readers of the payload expect every word there.

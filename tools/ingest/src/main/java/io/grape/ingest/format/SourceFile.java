@@ -82,7 +82,7 @@ record SourceFile(
                 sample.forEach(row -> partition.forEach(row::putIfAbsent));
                 CollectionSchema schema = declared == null ? null : SchemaCodec.decode(Trees.fromJson(declared));
                 MappingOptions columns =
-                        format == InputFormat.GLOVE && sample.getFirst().containsKey(WordTable.WORD)
+                        format.hasWords() && sample.getFirst().containsKey(WordTable.WORD)
                                 ? withWordIds(options.columns())
                                 : options.columns();
                 boolean hasExportedKeys = schema != null

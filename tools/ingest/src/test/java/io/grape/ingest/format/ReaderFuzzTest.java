@@ -76,6 +76,7 @@ class ReaderFuzzTest {
             case U8BIN, I8BIN -> new byte[] {2, 0, 0, 0, 2, 0, 0, 0, 1, 2, 3, 4};
             case NPZ -> Files.readAllBytes(Path.of("src/test/resources/import/embeddings.npz"));
             case JSON -> "{\"data\":[{\"id\":1,\"vector\":[1,2.5]}]}".getBytes(StandardCharsets.UTF_8);
+            case WORD2VEC -> "2 2\na \0\0\0?\0\0\0@\nb \0\0\0@\0\0@@\n".getBytes(StandardCharsets.UTF_8);
             case GLOVE -> "2 2\na 0.5 1\nb 2 3\n".getBytes(StandardCharsets.UTF_8);
             case GVEC -> InputFiles.gvec();
             case HDF5 -> InputFiles.hdf5();
