@@ -80,6 +80,7 @@
         <grpc.version>1.85.1</grpc.version>
         <guava.version>33.6.0-jre</guava.version>
         <qdrant.version>1.19.0</qdrant.version>
+        <postgresql.version>42.7.15</postgresql.version>
         <fastcsv.version>4.1.0</fastcsv.version>
         <hardwood.version>1.1.0.Beta3</hardwood.version>
         <zstd.version>1.5.7-28</zstd.version>
@@ -191,6 +192,11 @@
             </dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
+            <dependency>
+                <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version>
+                <!-- Annotations only. -->
+                <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
+            </dependency>
             <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
             <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>${hardwood.version}</version></dependency>
             <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>

@@ -10,7 +10,7 @@
     </parent>
     <artifactId>grape-ingest</artifactId>
     <name>Grape import and export</name>
-    <description>Resumable import of vector files, and export of collections</description>
+    <description>Resumable import from files and other databases, and export of collections</description>
     <properties>
         <grape.module.name>io.grape.ingest</grape.module.name>
         <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
@@ -26,6 +26,10 @@
         <dependency><groupId>io.jhdf</groupId><artifactId>jhdf</artifactId></dependency>
         <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
         <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
+        <!-- The sources of grape migrate. -->
+        <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId></dependency>
+        <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+        <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
         <!-- Parquet codecs that Hardwood loads from the class path. LZ4 comes with jHDF. -->
         <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><scope>runtime</scope></dependency>
         <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>

@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
             CollectionsCommand.class,
             IngestCommand.class,
             ExportCommand.class,
+            MigrateCommand.class,
             RebalanceCommand.class,
             SearchCommand.class,
             QueryCommand.class,

@@ -8,7 +8,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.format.InputRow;
-import io.grape.ingest.format.RowSource;
+import io.grape.ingest.format.RowReader;
 import io.grape.model.ModelException;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at importing a file: reads and validates rows, sends them in batches and checkpoints progress.
+ * One attempt at an import: reads and validates rows, sends them in batches and checkpoints progress.
  *
  * <p>Exactly-once resumption relies on deterministic batching. A batch depends only on the plan, the
  * {@link IngestLanes lanes} and the row at which the client id was first used. The batch number and lane determine
@@ -57,7 +57,7 @@ final class FileIngest {
 
     private final GrapeClient client;
     private final CollectionInfo collection;
-    private final IngestPlan plan;
+    private final RowPlan plan;
     private final IngestSettings settings;
     private final ProgressListener progress;
     private final IngestCheckpoint initialCheckpoint;
@@ -70,6 +70,7 @@ final class FileIngest {
     private final LaneBatches batch;
     private final long startNs = System.nanoTime();
     private @Nullable SearchProbe probe;
+    private String cursor;
     private long batchFirstRow;
     private long sentPoints;
     private long savedBatches;
@@ -85,7 +86,7 @@ final class FileIngest {
     FileIngest(
             GrapeClient client,
             CollectionInfo collection,
-            IngestPlan plan,
+            RowPlan plan,
             IngestSettings settings,
             ProgressListener progress,
             IngestCheckpoint initialCheckpoint,
@@ -104,6 +105,7 @@ final class FileIngest {
         this.rateLimiter = new RateLimiter(System::nanoTime, settings.maxRate());
 
         this.batch = new LaneBatches(collection, plan, lanes);
+        this.cursor = initialCheckpoint.position().cursor();
         this.batchFirstRow = initialCheckpoint.rows();
         this.sentPoints = initialCheckpoint.points();
         this.savedBatches = initialCheckpoint.batches();
@@ -123,7 +125,7 @@ final class FileIngest {
      */
     IngestResult run() throws IOException {
         acknowledge(initialCheckpoint);
-        try (RowSource source = plan.inputs().open(plan.firstIds());
+        try (RowReader source = plan.open();
                 RejectFile rejects = new RejectFile(
                         settings.rejects(),
                         initialCheckpoint.position().rejected(),
@@ -131,7 +133,7 @@ final class FileIngest {
                 SearchProbe searchProbe = openProbe()) {
             probe = searchProbe;
             try {
-                source.skip(initialCheckpoint.rows());
+                source.resume(initialCheckpoint.rows(), cursor);
                 lastProgressNs = System.nanoTime();
                 long rows = readAndSend(source, rejects);
                 awaitAll(source, rejects);
@@ -157,7 +159,7 @@ final class FileIngest {
         return new SearchProbe(client, collection, budget, rateLimiter, tracker::committedPoints);
     }
 
-    private long readAndSend(RowSource source, RejectFile rejects) throws IOException {
+    private long readAndSend(RowReader source, RejectFile rejects) throws IOException {
         long rows = initialCheckpoint.rows();
         InputRow row = batch.spareRow();
         while (source.next(row)) {
@@ -165,6 +167,7 @@ final class FileIngest {
             if (!row.isValid()) {
                 rejects.add(row);
                 rows++;
+                cursor = source.cursor();
                 continue;
             }
             int lane = batch.laneOf(row);
@@ -178,6 +181,7 @@ final class FileIngest {
                     row,
                     length);
             rows++;
+            cursor = source.cursor();
             if (probe != null && probe.needsQuery() && row.vector().length > 0) {
                 probe.setQuery(row.vector().clone());
             }
@@ -242,10 +246,10 @@ final class FileIngest {
         }
     }
 
-    private void send(long rows, RowSource source, RejectFile rejects) throws IOException {
+    private void send(long rows, RowReader source, RejectFile rejects) throws IOException {
         sentPoints += batch.size();
         IngestCheckpoint.Boundary end =
-                new IngestCheckpoint.Boundary(rows, sentPoints, rejects.count(), rejects.length());
+                new IngestCheckpoint.Boundary(rows, sentPoints, rejects.count(), rejects.length(), cursor);
         @Nullable BitSet[] rowsByLane = batch.rows();
         int writeCount =
                 (int) Arrays.stream(rowsByLane).filter(Objects::nonNull).count();
@@ -307,7 +311,7 @@ final class FileIngest {
     }
 
     /** Waits until the next batch's sequence numbers fit in the deduplication window. */
-    private void awaitWindow(RowSource source, RejectFile rejects) throws IOException {
+    private void awaitWindow(RowReader source, RejectFile rejects) throws IOException {
         while ((tracker.nextBatchNumber() + 1 - savedBatches) * lanes.count() > DEDUPLICATION_WINDOW) {
             checkpointAndReport(source, rejects, true);
             if ((tracker.nextBatchNumber() + 1 - savedBatches) * lanes.count() > DEDUPLICATION_WINDOW) {
@@ -329,7 +333,7 @@ final class FileIngest {
     }
 
     /** Waits for in-flight permits while continuing to report progress and save checkpoints. */
-    private void acquirePermits(int count, RowSource source, RejectFile rejects) throws IOException {
+    private void acquirePermits(int count, RowReader source, RejectFile rejects) throws IOException {
         try {
             while (!permits.tryAcquire(count, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
                 checkpointAndReport(source, rejects, false);
@@ -342,7 +346,7 @@ final class FileIngest {
         checkpointAndReport(source, rejects, false);
     }
 
-    private void checkpointAndReport(RowSource source, RejectFile rejects, boolean saveNow) throws IOException {
+    private void checkpointAndReport(RowReader source, RejectFile rejects, boolean saveNow) throws IOException {
         long now = System.nanoTime();
         IngestCheckpoint checkpoint = tracker.checkpoint();
         long unsavedBatches = checkpoint.batches() - savedBatches;
@@ -362,7 +366,7 @@ final class FileIngest {
         progress.onProgress(source.progress(), tracker.committedPoints() - initialCheckpoint.points(), rejects.count());
     }
 
-    private void awaitAll(RowSource source, RejectFile rejects) throws IOException {
+    private void awaitAll(RowReader source, RejectFile rejects) throws IOException {
         acquirePermits(maxInFlight, source, rejects);
         permits.release(maxInFlight);
         GrapeException failure = tracker.failure();
@@ -375,7 +379,7 @@ final class FileIngest {
      * Waits for in-flight writes so that their outcomes are known, saves a checkpoint, and returns an error that
      * explains how to resume.
      */
-    private GrapeException abort(GrapeException cause, RowSource source, RejectFile rejects) throws IOException {
+    private GrapeException abort(GrapeException cause, RowReader source, RejectFile rejects) throws IOException {
         if (cause.code() != ErrorCode.TIMED_OUT) {
             try {
                 acquirePermits(maxInFlight, source, rejects);

@@ -26,16 +26,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The settings correspond to the options of {@code grape ingest}, by which error messages name them. Not thread-safe.
  */
 public final class Import {
-    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
+    static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
+    static final Duration DEFAULT_STALL_TIMEOUT = Duration.ofSeconds(60);
+    static final int DEFAULT_BATCH = 1024;
+    static final int DEFAULT_IN_FLIGHT = 16;
 
     private final String collection;
     private boolean create;
     private @Nullable Metric metric;
-    private int batch = 1024;
-    private int inFlight = 16;
+    private int batch = DEFAULT_BATCH;
+    private int inFlight = DEFAULT_IN_FLIGHT;
     private double maxRate = Double.POSITIVE_INFINITY;
     private @Nullable Duration maxSearchP99;
-    private Duration stallTimeout = Duration.ofSeconds(60);
+    private Duration stallTimeout = DEFAULT_STALL_TIMEOUT;
     private Resume resume = Resume.IF_PRESENT;
     private @Nullable Path stateFile;
     private @Nullable Path rejectsFile;

@@ -135,8 +135,13 @@ public final class ImportFiles implements AutoCloseable {
                 && Files.getPosixFilePermissions(parent).contains(PosixFilePermission.OWNER_WRITE)) {
             return parent.resolve(first.getFileName() + suffix);
         }
+        return stateDirectory().resolve(inputs.identity() + suffix);
+    }
+
+    /** Returns the user's state directory, creating it if necessary. */
+    static Path stateDirectory() throws IOException {
         String base = System.getenv().getOrDefault("XDG_STATE_HOME", System.getProperty("user.home") + "/.local/state");
-        return Files.createDirectories(Path.of(base, "grape")).resolve(inputs.identity() + suffix);
+        return Files.createDirectories(Path.of(base, "grape"));
     }
 
     @Override

@@ -51,9 +51,14 @@ record IngestCheckpoint(
      * @param points points in all batches so far
      * @param rejected rows rejected
      * @param rejectsLength length of the rejects file in bytes
+     * @param cursor where a source other than a file continues; empty at its start
      */
-    record Boundary(long rows, long points, long rejected, long rejectsLength) {
+    record Boundary(long rows, long points, long rejected, long rejectsLength, String cursor) {
         static final Boundary NONE = new Boundary(0, 0, 0, 0);
+
+        Boundary(long rows, long points, long rejected, long rejectsLength) {
+            this(rows, points, rejected, rejectsLength, "");
+        }
     }
 
     /**
@@ -109,6 +114,12 @@ record IngestCheckpoint(
                 committedRows.startingAt(position.rows()));
     }
 
+    /** Returns a copy under which every later row is written again, because the rows may have changed. */
+    IngestCheckpoint withoutDeduplication(long newClientId) {
+        return new IngestCheckpoint(
+                fingerprint, replaced, new Identity(newClientId, 0, "", batches), batches, position, CommittedRows.NONE);
+    }
+
     /** Returns a copy bound to the given lanes, which must be {@linkplain #isCompatibleWith compatible}. */
     IngestCheckpoint withLanes(IngestLanes lanes) {
         return new IngestCheckpoint(
@@ -144,6 +155,7 @@ record IngestCheckpoint(
                 .put("points", position.points())
                 .put("rejected", position.rejected())
                 .put("rejectsLength", position.rejectsLength())
+                .put("cursor", position.cursor())
                 .put("doneFrom", committedRows.firstRow())
                 .put(
                         "done",
@@ -181,7 +193,8 @@ record IngestCheckpoint(
                 in.get("rows").integer(),
                 in.get("points").integer(),
                 in.get("rejected").integer(),
-                in.get("rejectsLength").integer());
+                in.get("rejectsLength").integer(),
+                in.get("cursor").or("", Input::string));
         long batches = in.get("batches").integer();
         in.get("lanes").require(identity.lanes() <= IngestLanes.MAX_LANES, "at most " + IngestLanes.MAX_LANES);
         in.get("batches").require(batches >= identity.firstBatch(), "at least " + identity.firstBatch());

@@ -1,6 +1,7 @@
 package io.grape.ingest;
 
 import io.grape.ingest.format.Inputs;
+import io.grape.ingest.format.RowReader;
 import io.grape.mapping.Ids;
 import io.grape.model.key.ShardKey;
 import java.util.HexFormat;
@@ -15,7 +16,12 @@ import java.util.UUID;
  * @param firstIds number of the first row by file identity; rows without ids in other files get UUIDs
  * @param maxBatchPoints maximum points per write
  */
-record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) {
+record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) implements RowPlan {
+    @Override
+    public RowReader open() {
+        return inputs.open(firstIds);
+    }
+
     /**
      * Returns a digest of the plan. A run can resume only if the digest is unchanged.
      *

@@ -80,34 +80,58 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         long startNs = System.nanoTime();
         try (CheckpointLock _ = CheckpointLock.acquire(settings.checkpoint())) {
             IngestCheckpoint saved = loadCheckpoint();
-            IngestCheckpoint.Boundary startPosition = saved == null ? IngestCheckpoint.Boundary.NONE : saved.position();
-            long rows = -1;
             Destination destination = prepare(saved, progress);
-            long lastProgressNs = startNs;
-            while (true) {
-                long earlierPoints = saved == null ? 0 : saved.points() - startPosition.points();
-                ProgressListener attemptProgress =
-                        (fraction, points, rejected) -> progress.onProgress(fraction, earlierPoints + points, rejected);
-                try {
-                    return attempt(destination, rows < 0 ? destination.lanes() : currentLanes(), saved, attemptProgress)
-                            .since(startPosition, System.nanoTime() - startNs);
-                } catch (GrapeException ex) {
-                    // If shards have migrated, send the uncommitted rows to their new owners under a new client id.
-                    if (ex.code() != ErrorCode.NOT_OWNER) {
-                        throw ex;
-                    }
-                    saved = IngestCheckpoint.load(settings.checkpoint());
-                    if (saved.rows() > rows) {
-                        rows = saved.rows();
-                        lastProgressNs = System.nanoTime();
-                    } else if (System.nanoTime() - lastProgressNs
-                            > settings.stallTimeout().toNanos()) {
-                        throw ex;
-                    }
-                    LockSupport.parkNanos(RETRY_DELAY_NS);
+            return retry(settings, saved, progress, startNs, (isFirst, from, listener) ->
+                    attempt(destination, isFirst ? destination.lanes() : currentLanes(config), from, listener));
+        }
+    }
+
+    /** Runs a {@link FileIngest} from a checkpoint, or from the start if that is null. */
+    interface Attempt {
+        IngestResult run(boolean isFirst, @Nullable IngestCheckpoint from, ProgressListener progress) throws IOException;
+    }
+
+    /** Repeats an attempt that failed because shards have migrated, as long as it makes progress. */
+    static IngestResult retry(
+            IngestSettings settings,
+            @Nullable IngestCheckpoint initial,
+            ProgressListener progress,
+            long startNs,
+            Attempt attempt)
+            throws IOException {
+        IngestCheckpoint saved = initial;
+        IngestCheckpoint.Boundary startPosition = saved == null ? IngestCheckpoint.Boundary.NONE : saved.position();
+        long rows = -1;
+        long lastProgressNs = startNs;
+        while (true) {
+            long earlierPoints = saved == null ? 0 : saved.points() - startPosition.points();
+            ProgressListener attemptProgress =
+                    (fraction, points, rejected) -> progress.onProgress(fraction, earlierPoints + points, rejected);
+            try {
+                return attempt.run(rows < 0, saved, attemptProgress).since(startPosition, System.nanoTime() - startNs);
+            } catch (GrapeException ex) {
+                if (ex.code() != ErrorCode.NOT_OWNER) {
+                    throw ex;
                 }
+                saved = IngestCheckpoint.load(settings.checkpoint());
+                if (saved.rows() > rows) {
+                    rows = saved.rows();
+                    lastProgressNs = System.nanoTime();
+                } else if (System.nanoTime() - lastProgressNs > settings.stallTimeout().toNanos()) {
+                    throw ex;
+                }
+                LockSupport.parkNanos(RETRY_DELAY_NS);
             }
         }
+    }
+
+    /** Connects the client of a {@link FileIngest}. */
+    static GrapeClient connect(ClientConfig config, long clientId, IngestSettings settings, IngestLanes lanes) {
+        return GrapeClient.connect(config.toBuilder()
+                .clientId(clientId)
+                .requestTimeout(NO_TIMEOUT)
+                .maxInFlight(FileIngest.maxInFlight(settings, lanes) + PROBE_REQUEST_SLOTS)
+                .build());
     }
 
     private IngestResult attempt(
@@ -119,11 +143,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
             resumable = resumable.withNewClientId(UUID.randomUUID().getMostSignificantBits());
         }
         long clientId = resumable == null ? UUID.randomUUID().getMostSignificantBits() : resumable.clientId();
-        try (GrapeClient client = GrapeClient.connect(config.toBuilder()
-                .clientId(clientId)
-                .requestTimeout(NO_TIMEOUT)
-                .maxInFlight(FileIngest.maxInFlight(settings, lanes) + PROBE_REQUEST_SLOTS)
-                .build())) {
+        try (GrapeClient client = connect(config, clientId, settings, lanes)) {
             CollectionInfo collection = destination.collection();
             IngestPlan plan = new IngestPlan(
                     request.inputs(), destination.firstIds(), Math.min(request.batchPoints(), client.maxBatchPoints()));
@@ -194,7 +214,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         }
     }
 
-    private IngestLanes currentLanes() {
+    static IngestLanes currentLanes(ClientConfig config) {
         try (GrapeClient client = GrapeClient.connect(config)) {
             return IngestLanes.of(client.shards().table());
         }
@@ -250,7 +270,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
     private record Destination(CollectionInfo collection, Map<UUID, Long> firstIds, IngestLanes lanes) {}
 
     /** File lock that prevents concurrent imports from sharing a checkpoint. */
-    private record CheckpointLock(Path path, LockFile lock) implements Closeable {
+    record CheckpointLock(Path path, LockFile lock) implements Closeable {
         static CheckpointLock acquire(Path checkpoint) throws IOException {
             Path path = Path.of(checkpoint + ".lock").toAbsolutePath();
             LockFile lock =

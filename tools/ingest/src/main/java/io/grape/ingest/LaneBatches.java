@@ -11,6 +11,7 @@ import io.grape.model.PointId;
 import io.grape.model.json.UpdateBatches;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.schema.Sharding;
 import io.grape.model.update.Update;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LaneBatches {
     private final CollectionInfo collection;
-    private final IngestPlan plan;
+    private final RowPlan plan;
     private final IngestLanes lanes;
     private final List<List<InputRow>> pending = new ArrayList<>();
     private final ArrayDeque<InputRow> spareRows = new ArrayDeque<>();
@@ -39,7 +40,7 @@ final class LaneBatches {
     private final long[] bytes;
     private int size;
 
-    LaneBatches(CollectionInfo collection, IngestPlan plan, IngestLanes lanes) {
+    LaneBatches(CollectionInfo collection, RowPlan plan, IngestLanes lanes) {
         this.collection = collection;
         this.plan = plan;
         this.lanes = lanes;
@@ -134,7 +135,7 @@ final class LaneBatches {
     /** Sends the points of a lane as one write. */
     CompletableFuture<WriteResult> send(int lane, SequencedWrites writes, long sequence) {
         List<InputRow> points = pending.get(lane);
-        if (plan.inputs().hasShardKeys()) {
+        if (collection.schema().sharding() == Sharding.BY_KEY) {
             Map<ShardKey, List<Point>> byKey = new LinkedHashMap<>();
             for (InputRow row : points) {
                 byKey.computeIfAbsent(Objects.requireNonNull(row.shardKey()), _ -> new ArrayList<>())

@@ -53,7 +53,9 @@ final class RejectFile implements Closeable {
             }
             object.writeStringProperty("code", row.code().name());
             object.writeStringProperty("reason", row.reason());
-            object.writeStringProperty("file", row.file().toString());
+            if (!row.file().toString().isEmpty()) {
+                object.writeStringProperty("file", row.file().toString());
+            }
             object.writeEndObject();
         }
         line.write('\n');

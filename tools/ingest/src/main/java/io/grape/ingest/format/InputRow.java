@@ -43,6 +43,21 @@ public final class InputRow {
         reason = "";
     }
 
+    /** Makes this a row without a file. If {@code value} is null, the caller must {@link #reject} it. */
+    public void set(long rowNumber, @Nullable Point value, @Nullable ShardKey key) {
+        clear();
+        number = rowNumber;
+        shardKey = key;
+        point = value;
+        if (value != null) {
+            id(value.id());
+            payload = value.payload().isEmpty() ? null : Payloads.toBytes(value.payload());
+            if (value.vectors().size() == 1 && value.vectors().get(Vector.DEFAULT_NAME) instanceof Vector.Dense dense) {
+                vectors = Map.of(Vector.DEFAULT_NAME, dense.values());
+            }
+        }
+    }
+
     void locate(Path rowFile, long rowNumber, long rowLine) {
         file = rowFile;
         number = rowNumber;
@@ -71,7 +86,7 @@ public final class InputRow {
         }
     }
 
-    /** Returns the file that holds the row. */
+    /** Returns the file that holds the row, or the empty path. */
     public Path file() {
         return file;
     }

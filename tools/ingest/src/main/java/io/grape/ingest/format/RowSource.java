@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the rows of several files in order and maps them to points. Not thread-safe. */
-public final class RowSource implements AutoCloseable {
+public final class RowSource implements RowReader {
     /** Chooses the id of a file's first row, or null for UUIDs. */
     interface Numbering {
         @Nullable
@@ -57,6 +57,7 @@ public final class RowSource implements AutoCloseable {
      * @return false after the last file
      * @throws GrapeException with {@code DATA_CORRUPT} if corruption prevents further reading
      */
+    @Override
     public boolean next(InputRow row) throws IOException {
         row.clear();
         row.shardKey(options.shardKey());
@@ -183,7 +184,12 @@ public final class RowSource implements AutoCloseable {
         }
     }
 
-    /** Returns the fraction of the input read, from 0 to 1. */
+    @Override
+    public void resume(long count, String cursor) throws IOException {
+        skip(count);
+    }
+
+    @Override
     public double progress() throws IOException {
         double fraction = table == null
                 ? 0

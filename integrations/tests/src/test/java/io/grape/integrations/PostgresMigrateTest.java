@@ -1,0 +1,168 @@
+package io.grape.integrations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cli.ExitCode;
+import io.grape.cli.GrapeCli;
+import io.grape.client.ClientConfig;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.ingest.Import;
+import io.grape.ingest.Migrate;
+import io.grape.ingest.remote.PostgresSource;
+import io.grape.ingest.remote.RemoteSource;
+import io.grape.model.Payloads;
+import io.grape.model.Vector;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.transport.FreePorts;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code grape migrate} against PostgreSQL with pgvector, as a user who can only read. */
+class PostgresMigrateTest {
+    @TempDir
+    private static Path directory;
+
+    private static int port;
+    private static String url;
+    private static String endpoint;
+    private static GrapeClient client;
+
+    @TempDir
+    private Path state;
+
+    @BeforeAll
+    static void start() throws Exception {
+        port = FreePorts.find(1).iterator().next();
+        url = "postgresql://reader:p%40ss@127.0.0.1:" + port + "/postgres";
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        control("initdb", "-o", "-U admin -A trust -E UTF8 --no-locale --no-sync");
+        Files.writeString(directory.resolve("data/pg_hba.conf"), "host all admin 127.0.0.1/32 trust\nhost all reader 127.0.0.1/32 scram-sha-256\n");
+        control("start", "-l", directory + "/postgres.log", "-o", "-F -h 127.0.0.1 -k '' -p " + port);
+        sql("CREATE EXTENSION vector; CREATE USER reader PASSWORD 'p@ss'; GRANT pg_read_all_data TO reader");
+        endpoint = ProcessCluster.shared(1).address(1);
+        client = GrapeClient.connect(ClientConfig.of(endpoint));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        CloseHelper.close(client);
+        control("stop", "-m", "immediate");
+    }
+
+    private static void control(String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of("env", "-C", directory.toString()));
+        if (System.getProperty("user.name").equals("root")) {
+            // PostgreSQL refuses to run as root.
+            command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        }
+        String bin = System.getenv("PGVECTOR_BIN");
+        command.addAll(List.of(bin == null ? "pg_ctl" : bin + "/pg_ctl", "-D", directory + "/data"));
+        command.addAll(List.of(arguments));
+        Programs.run(Map.of(), command.toArray(String[]::new));
+    }
+
+    private static void sql(String statements) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=admin");
+                Statement statement = connection.createStatement()) {
+            statement.execute(statements);
+        }
+    }
+
+    private String migrate(int exitCode, String... options) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        List<String> words = new ArrayList<>(List.of("migrate", url, "-e", endpoint, "--timeout=60", "--state=" + state));
+        words.addAll(List.of(options));
+        assertThat(GrapeCli.run(writer, writer, words.toArray(String[]::new))).as("%s", output).isEqualTo(exitCode);
+        return output.toString();
+    }
+
+    private void copyHalf(RemoteSource remote, String name) {
+        AtomicBoolean isRunning = new AtomicBoolean(true);
+        Migrate migrate = Migrate.from(remote.open(name)).stateDirectory(state).listener((fraction, _, _) -> {
+            if (fraction > 0.5 && isRunning.getAndSet(false)) {
+                throw new GrapeException(ErrorCode.IO_FAILURE, "interrupted");
+            }
+        });
+        assertThatThrownBy(() -> migrate.run(ClientConfig.of(endpoint), name)).hasMessageContainingAll("interrupted", "Progress is saved");
+    }
+
+    private static Hit get(String collection, String id) {
+        return client.on(collection).retrieve(RetrieveRequest.of(List.of(Import.pointId(id))).withVectors(VectorSelector.ALL)).getFirst();
+    }
+
+    @Test
+    void copiesEveryVectorTypeWithTheMetricOfItsIndex() throws Exception {
+        sql("""
+                CREATE SCHEMA shop;
+                CREATE TABLE shop."Items" (id bigint PRIMARY KEY, v vector(2), h halfvec(2), s sparsevec(9),
+                    "what?" text, p int[], t timestamptz, payload jsonb);
+                CREATE INDEX ON shop."Items" USING hnsw (h halfvec_ip_ops);
+                CREATE INDEX ON shop."Items" USING hnsw ((v::halfvec(2)) halfvec_l2_ops);
+                INSERT INTO shop."Items" VALUES
+                    (1, '[0.1,2]', '[0.5,-3]', '{1:1.5,9:2}/9', 'é', '{1,2}', '2020-01-02 03:00+01', '{"a": 1.5}');
+                INSERT INTO shop."Items" (id) VALUES (-2)
+                """);
+
+        assertThat(migrate(ExitCode.OK, "--table=shop.Items", "--as=pg_items")).contains("euclidean for v", "dot for h", "2 sampled points match");
+
+        Hit hit = get("pg_items", "1");
+        assertThat(hit.vectors()).isEqualTo(Map.of(
+                "v", Vector.dense(0.1f, 2), "h", Vector.dense(0.5f, -3), "s", Vector.sparse(new int[] {0, 8}, new float[] {1.5f, 2})));
+        assertThat(Payloads.value(hit.payload()))
+                .isEqualTo(Payloads.of(Map.of("what?", "é", "p", List.of(1, 2), "t", "2020-01-02T02:00:00+00:00", "a", 1.5)));
+        assertThat(get("pg_items", "-2").vectors()).isEmpty();
+        assertThat(migrate(ExitCode.CONFIGURATION, "--table=absent")).contains("shop.Items");
+    }
+
+    @Test
+    void resumesWithinACompositeKey() throws Exception {
+        sql("""
+                CREATE TABLE chunks (n int, doc text, v vector(2), PRIMARY KEY (doc, n));
+                INSERT INTO chunks SELECT i, 'd' || i % 3, ARRAY[i, 1] FROM generate_series(1, 6000) i
+                """);
+        try (var remote = PostgresSource.connect(URI.create(url), "", null, null)) {
+            copyHalf(remote, "chunks");
+        }
+
+        assertThat(migrate(ExitCode.OK, "--table=chunks")).contains("Resumed after", "both sides have 6,000 points").doesNotContain("Copied 6,000");
+
+        assertThat(get("chunks", "(d2,5)").payload().get("n").asInt()).isEqualTo(5);
+    }
+
+    @Test
+    void reportsEveryRowThatWouldBeLost() throws Exception {
+        sql("""
+                CREATE TABLE mixed (id int, name text, v vector);
+                INSERT INTO mixed VALUES (1, 'a', '[1,2]'), (1, 'b', '[1,2,3]');
+                CREATE TABLE hidden (id int PRIMARY KEY, v vector(1));
+                ALTER TABLE hidden ENABLE ROW LEVEL SECURITY
+                """);
+
+        assertThat(migrate(ExitCode.CONFIGURATION, "--table=mixed")).contains("null or repeated in 1 rows");
+        assertThat(migrate(ExitCode.CHECK_FAILED, "--table=mixed", "--id-column=name")).contains("1 points were rejected");
+        assertThat(migrate(ExitCode.FAULT, "--table=hidden")).contains("row-level security");
+    }
+}

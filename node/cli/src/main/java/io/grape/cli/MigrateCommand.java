@@ -1,0 +1,202 @@
+package io.grape.cli;
+
+import io.grape.client.ClientConfig;
+import io.grape.ingest.IngestResult;
+import io.grape.ingest.Migrate;
+import io.grape.ingest.MigrateResult;
+import io.grape.ingest.remote.PostgresSource;
+import io.grape.ingest.remote.QdrantSource;
+import io.grape.ingest.remote.RemoteCollection;
+import io.grape.ingest.remote.RemoteSource;
+import io.grape.model.json.Trees;
+import io.grape.model.schema.Metric;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code grape migrate}: copies from another database. Exits with 1 if a copy differs from its source. */
+@Command(
+        name = "migrate",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Copies collections from a Qdrant-compatible server, or tables from PostgreSQL with pgvector.",
+            "Only reads the source, and ends by comparing counts and sampled points.",
+            "Run the same command again to resume. Collections that already exist are only compared."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape migrate http://qdrant:6333",
+            "  grape migrate postgresql://ann@db/shop --table items --as products"
+        })
+final class MigrateCommand extends ClientCommand {
+    private static final int MAX_PRINTED_DIFFERENCES = 10;
+
+    @Parameters(paramLabel = "SOURCE", description = "http://HOST:PORT, https://HOST:PORT or postgresql://USER@HOST:PORT/DATABASE")
+    private String source = "";
+
+    @Option(
+            names = {"-c", "--collection", "--table"},
+            paramLabel = "NAME",
+            description = "Collection, table or view to copy; may be repeated. Default: all collections, or all tables with vectors")
+    private List<String> names = new ArrayList<>();
+
+    @Option(names = "--as", paramLabel = "NAME", description = "Name of the copy, if one collection is selected")
+    private @Nullable String newName;
+
+    @Option(
+            names = "--source-key-file",
+            paramLabel = "FILE",
+            description = "Read the source's API key or password from the first line of this file. "
+                    + "Default: the environment variable QDRANT_API_KEY or PGPASSWORD")
+    private @Nullable Path keyFile;
+
+    @Option(
+            names = "--source-grpc-port",
+            paramLabel = "PORT",
+            description = "The source's gRPC port, which is faster than REST. Default: 6334 is tried if the URL has port 6333 or none")
+    private int grpcPort;
+
+    @Option(names = "--id-column", paramLabel = "NAME", description = "PostgreSQL column of unique ids. Default: the primary key, or 'id'")
+    private @Nullable String idColumn;
+
+    @Option(
+            names = "--metric",
+            converter = MetricConverter.class,
+            completionCandidates = MetricConverter.class,
+            description = "Distance metric for PostgreSQL columns. Default: that of the column's index, or cosine")
+    private @Nullable Metric metric;
+
+    @Option(names = "--bulk", description = "Write without waiting for indexing. Searches are slower until it has caught up")
+    private boolean bulk;
+
+    @Option(names = "--max-rate", paramLabel = "POINTS", description = "Maximum points per second. Default: no limit")
+    private double maxRate = Double.POSITIVE_INFINITY;
+
+    @Option(
+            names = "--state",
+            paramLabel = "DIRECTORY",
+            description = "Directory for progress and rejected points. Default: $XDG_STATE_HOME/grape")
+    private @Nullable Path state;
+
+    @Override
+    public Integer call() throws IOException {
+        boolean isPostgres = source.matches("(jdbc:)?postgres(ql)?://.*");
+        OptionRules.of(spec)
+                .positive("--max-rate", "--source-grpc-port")
+                .noEffectIf(names.size() != 1, "unless --collection is given once", "--as")
+                .noEffectIf(isPostgres, "with PostgreSQL", "--source-grpc-port")
+                .noEffectIf(!isPostgres, "unless the source is PostgreSQL", "--id-column", "--metric");
+        ClientConfig config = options.config().bulkLoad(bulk).build();
+        List<MigrateResult> results = new ArrayList<>();
+        try (RemoteSource remote = connect(isPostgres)) {
+            for (String name : names.isEmpty() ? remote.names() : names) {
+                results.add(migrate(remote, name, config));
+            }
+        }
+        if (output.isJson()) {
+            out().println(Trees.toJson(Trees.object("collections", Trees.array(results, MigrateCommand::toJson))));
+            out().flush();
+        }
+        if (results.isEmpty()) {
+            err().println("grape: the source has no collections or tables with vectors; check its URL");
+        }
+        boolean matches = results.stream().allMatch(result -> result.differences().isEmpty());
+        return matches && !results.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
+    }
+
+    /** Errors do not repeat the URL, which can hold a password. */
+    private RemoteSource connect(boolean isPostgres) throws IOException {
+        if (!isPostgres && !source.matches("https?://.*")) {
+            throw new ParameterException(
+                    spec.commandLine(), "SOURCE must start with http://, https:// or postgresql://; for files, use grape ingest");
+        }
+        String key = keyFile == null
+                ? System.getenv().getOrDefault(isPostgres ? "PGPASSWORD" : "QDRANT_API_KEY", "")
+                : Files.readString(keyFile).lines().findFirst().orElse("");
+        try {
+            URI url = new URI(source.replaceFirst("^jdbc:", ""));
+            return isPostgres ? PostgresSource.connect(url, key, idColumn, metric) : new QdrantSource(url, key.strip(), grpcPort);
+        } catch (URISyntaxException invalid) {
+            throw new ParameterException(
+                    spec.commandLine(), "SOURCE is not a URL: " + invalid.getReason() + "; percent-encode special characters");
+        }
+    }
+
+    private MigrateResult migrate(RemoteSource remote, String name, ClientConfig config) throws IOException {
+        boolean isTerminal = Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+        ProgressLine progress = new ProgressLine(err(), isTerminal, System.nanoTime());
+        progress.onNote("Reading '" + name + "'");
+        RemoteCollection collection = remote.open(name);
+        collection.description().notes().forEach(note -> progress.onNote("  " + note));
+        MigrateResult result;
+        try {
+            result = Migrate.from(collection)
+                    .maxRate(maxRate)
+                    .stateDirectory(state)
+                    .listener(progress)
+                    .run(config, newName == null ? name : newName);
+        } finally {
+            progress.finish();
+        }
+        if (!output.isJson()) {
+            print(result, out());
+        }
+        return result;
+    }
+
+    private static void print(MigrateResult result, PrintWriter out) {
+        IngestResult copied = result.copied();
+        if (copied != null) {
+            if (copied.resumedFromRow() > 0) {
+                out.printf(Locale.ROOT, "Resumed after %,d points%n", copied.resumedFromRow());
+            }
+            out.printf(Locale.ROOT, "Copied %,d points into '%s' in %.1f s (%,.0f points/s)%n",
+                    copied.runPoints(), result.collection(), copied.elapsedNs() / 1e9, copied.pointsPerSecond());
+        }
+        List<String> differences = result.differences();
+        if (differences.isEmpty()) {
+            out.printf(Locale.ROOT, "Verified '%s': both sides have %,d points, and %,d sampled points match%n",
+                    result.collection(), result.points(), result.sampledPoints());
+        } else {
+            out.println("Collection '" + result.collection() + "' differs from its source:");
+            differences.stream().limit(MAX_PRINTED_DIFFERENCES).forEach(line -> out.println("  " + line));
+            if (differences.size() > MAX_PRINTED_DIFFERENCES) {
+                out.println("  and " + (differences.size() - MAX_PRINTED_DIFFERENCES) + " more");
+            }
+            out.println("To copy it again, stop writes to the source, and drop the copy or choose another name with --as.");
+        }
+        out.flush();
+    }
+
+    private static JsonNode toJson(MigrateResult result) {
+        ObjectNode json = Trees.object()
+                .put("collection", result.collection())
+                .put("sourcePoints", result.sourcePoints())
+                .put("points", result.points())
+                .put("sampledPoints", result.sampledPoints())
+                .set("differences", Trees.array(result.differences(), Trees::scalar));
+        IngestResult copied = result.copied();
+        return copied == null
+                ? json
+                : json.put("rejected", copied.rejected())
+                        .put("resumedFromRow", copied.resumedFromRow())
+                        .put("runPoints", copied.runPoints())
+                        .put("seconds", copied.elapsedNs() / 1e9)
+                        .put("pointsPerSecond", copied.pointsPerSecond());
+    }
+}

@@ -1,0 +1,22 @@
+package io.grape.ingest;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of a {@link Migrate} for one collection.
+ *
+ * @param collection name of the copy
+ * @param copied what was written, or null if the collection was only compared
+ * @param sourcePoints points in the source afterwards
+ * @param points points in the copy
+ * @param sampledPoints points whose vectors and payload were compared
+ * @param differences one sentence for each difference that was found
+ */
+public record MigrateResult(
+        String collection,
+        @Nullable IngestResult copied,
+        long sourcePoints,
+        long points,
+        int sampledPoints,
+        List<String> differences) {}

@@ -1,0 +1,170 @@
+package io.grape.ingest.remote;
+
+import com.google.common.collect.Lists;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.json.Input;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.ShardKeyCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
+import io.grape.model.schema.Sharding;
+import java.math.BigInteger;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Reads the points of a collection on a Qdrant-compatible server.
+ *
+ * @param rest the server's REST API
+ * @param grpc its gRPC API, or null
+ * @param name name of the collection
+ * @param path its REST path
+ * @param description its definition
+ * @param maxLimit maximum points per request, which strict mode can lower
+ */
+record QdrantCollection(
+        QdrantRest rest, @Nullable QdrantGrpc grpc, String name, String path, RemoteCollection.Description description, int maxLimit)
+        implements RemoteCollection {
+    private static final int IDS_PER_RETRIEVE = 8;
+
+    @Override
+    public Scan scan(String cursor) {
+        return new Scroll(cursor, true);
+    }
+
+    static long requestCount(QdrantRest rest, String path, boolean isExact) {
+        return rest.post(path + "/points/count", Trees.object().put("exact", isExact)).get("count").integer();
+    }
+
+    @Override
+    public long count() {
+        try {
+            return requestCount(rest, path, true);
+        } catch (QdrantRest.RejectedException forbiddenByStrictMode) {
+            Scan ids = new Scroll("", false);
+            long count = 0;
+            for (List<RemotePoint> page = ids.nextPage(); !page.isEmpty(); page = ids.nextPage()) {
+                count += page.size();
+            }
+            return count;
+        }
+    }
+
+    /** Always uses REST, so that the comparison does not depend on the decoder or the port that the copy used. */
+    @Override
+    public void sample(int count, Consumer<RemotePoint> action) {
+        ObjectNode request = request(null, false).put("limit", Math.min(count, maxLimit));
+        Input found;
+        try {
+            found = rest.post(path + "/points/query", request.deepCopy().set("query", Trees.object().put("sample", "random")));
+        } catch (QdrantRest.RejectedException olderServer) {
+            found = rest.post(path + "/points/scroll", request);
+        }
+        Map<JsonNode, List<JsonNode>> idsByKey = new LinkedHashMap<>();
+        for (JsonNode hit : found.get("points").list(Input::node)) {
+            idsByKey.computeIfAbsent(hit.path("shard_key"), _ -> new ArrayList<>()).add(hit.path("id"));
+        }
+        idsByKey.forEach((keyNode, ids) -> {
+            ShardKey key = keyNode.isString() || keyNode.isNumber() ? ShardKeyCodec.key(Input.of(keyNode)) : null;
+            for (List<JsonNode> part : Lists.partition(ids, IDS_PER_RETRIEVE)) {
+                Input records = rest.post(path + "/points", request(key, true).set("ids", Trees.array(part, id -> id)));
+                decode(records, key).forEach(action);
+            }
+        });
+    }
+
+    private static ObjectNode request(@Nullable ShardKey key, boolean withContent) {
+        ObjectNode request = Trees.object().put("with_payload", withContent).put("with_vector", withContent);
+        return key == null ? request : request.set("shard_key", ShardKeyCodec.encodeKey(key));
+    }
+
+    private static List<RemotePoint> decode(Input records, @Nullable ShardKey key) {
+        String prefix = QdrantPage.cursorPrefix(key);
+        return records.list(in -> {
+            String id = in.get("id").node().asString();
+            return RemotePoint.decode(prefix + id, key, id, () -> new Point(
+                    PointId.parse(id),
+                    in.has("vector") ? PointCodec.decodeVectors(in.get("vector").node()) : Map.of(),
+                    in.get("payload").payloadOrEmpty()));
+        });
+    }
+
+    /** Scrolls one shard key after the other, because a scroll of several returns an id that they share only once. */
+    private final class Scroll implements Scan {
+        private final Deque<Optional<ShardKey>> keys = new ArrayDeque<>();
+        private final String start;
+        private final boolean withContent;
+        private String offset = "";
+        private int limit = PageSize.FIRST;
+
+        Scroll(String start, boolean withContent) {
+            this.start = start;
+            this.withContent = withContent;
+            TreeMap<String, Optional<ShardKey>> byPrefix = new TreeMap<>();
+            description.shardKeys().forEach(key -> byPrefix.put(QdrantPage.cursorPrefix(key), Optional.of(key)));
+            if (description.schema().sharding() == Sharding.BY_ID) {
+                byPrefix.put(QdrantPage.cursorPrefix(null), Optional.empty());
+            }
+            String prefix = start.substring(0, start.indexOf(' ') + 1);
+            keys.addAll(byPrefix.tailMap(prefix).values());
+            if (byPrefix.containsKey(prefix)) {
+                offset = start.substring(prefix.length());
+            }
+        }
+
+        @Override
+        public List<RemotePoint> nextPage() {
+            while (!keys.isEmpty()) {
+                QdrantPage page = fetch(keys.getFirst().orElse(null));
+                offset = page.nextOffset();
+                if (offset.isEmpty()) {
+                    keys.removeFirst();
+                } else {
+                    limit = PageSize.after(page.points().size(), page.bytes());
+                }
+                // An offset is inclusive, but the point at a cursor has been copied.
+                List<RemotePoint> points =
+                        page.points().stream().filter(point -> !point.cursor().equals(start)).toList();
+                if (!points.isEmpty()) {
+                    return points;
+                }
+            }
+            return List.of();
+        }
+
+        private QdrantPage fetch(@Nullable ShardKey key) {
+            limit = Math.min(limit, maxLimit);
+            QdrantPage page = grpc != null && withContent ? grpc.scroll(name, key, offset, limit) : null;
+            while (page == null) {
+                ObjectNode request = request(key, withContent).put("limit", limit);
+                if (QdrantPage.isUuid(offset)) {
+                    request.put("offset", offset);
+                } else if (!offset.isEmpty()) {
+                    request.put("offset", new BigInteger(offset));
+                }
+                try {
+                    Input result = rest.post(path + "/points/scroll", request);
+                    String next = result.get("next_page_offset").or("", id -> id.node().asString());
+                    page = new QdrantPage(decode(result.get("points"), key), next, rest.responseBytes());
+                } catch (QdrantRest.RejectedException perhapsTooLarge) {
+                    if (limit == 1) {
+                        throw perhapsTooLarge;
+                    }
+                    limit = Math.max(1, limit / 4);
+                }
+            }
+            return page;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.grape.ingest.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.mapping.Ids;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.Vector;
+import java.net.URI;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The parts of reading PostgreSQL that need no server. The integration tests run the rest. */
+class PostgresMappingTest {
+    private static final PostgresColumn ID = new PostgresColumn("id", "id", "text", "", "textsend", -1, 1);
+    private static final PostgresMapping MAPPING = new PostgresMapping(
+            List.of(
+                    ID,
+                    new PostgresColumn("v", "v", "vector(2)", "VECTOR", "vector_send", 2, 0),
+                    new PostgresColumn("s", "s", "sparsevec(9)", "SPARSEVEC", "sparsevec_send", 9, 0)),
+            List.of(ID));
+
+    private static byte[] hex(String digits) {
+        return HexFormat.of().parseHex(digits.replace(" ", ""));
+    }
+
+    @Test
+    void decodesBinaryVectorsAndFlattensThePayloadColumn() {
+        List<byte[]> vectors = List.of(hex("0002 0000 3f800000 c0000000"), hex("00000009 00000001 00000000 00000004 3f000000"));
+        assertThat(MAPPING.point("7", "{\"id\":7,\"payload\":{\"a\":1}}", vectors))
+                .isEqualTo(Point.of(7, new float[] {1, -2}, Map.of("a", 1)).vector("s", Vector.sparse(new int[] {4}, new float[] {0.5f})));
+        assertThat(PgVectorType.HALFVEC.decode(hex("0002 0000 3c00 c000"))).isEqualTo(Vector.dense(1, -2));
+        assertThat(MAPPING.describe()).contains("vector   v -> default vector", "vector   s -> vector 's'");
+    }
+
+    @Test
+    void keepsTextIdsAndConflictingMembers() {
+        String json = "{\"id\":\"doc\",\"payload\":{\"id\":1}}";
+        assertThat(MAPPING.point("doc", json, List.of(hex(""), hex("")))).isEqualTo(Point.of(Ids.hash("doc")).payload(Payloads.parse(json)));
+    }
+
+    @Test
+    void credentialsReachTheDriverButNotErrors() {
+        URI url = URI.create("postgres://a%40b:se+cr%2Fet@127.0.0.1:1/db?sslmode=disable");
+        assertThat(PostgresSession.properties(url, "other"))
+                .containsEntry("user", "a@b")
+                .containsEntry("password", "se+cr/et")
+                .containsEntry("sslmode", "disable");
+        assertThatThrownBy(() -> PostgresSource.connect(url, "", null, null))
+                .hasMessageContaining("cannot read postgresql://127.0.0.1:1/db")
+                .hasMessageNotContaining("se+cr");
+        assertThatThrownBy(() -> PostgresSource.connect(URI.create("postgres://a:se/cret@host/db"), "", null, null))
+                .hasMessageContaining("percent-encode");
+    }
+}
