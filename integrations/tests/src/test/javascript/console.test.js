@@ -4,7 +4,7 @@ import { deepEqual, equal, match } from 'node:assert/strict';
 import { after, afterEach, test } from 'node:test';
 import { chromium } from 'playwright-core';
 
-const { GRAPE_URL: url, GRAPE_ADMIN_KEY: adminKey, GRAPE_READ_KEY: readKey } = process.env;
+const { GRAPE_URL: url, GRAPE_ADMIN_KEY: adminKey, GRAPE_WRITE_KEY: writeKey, GRAPE_READ_KEY: readKey } = process.env;
 const pids = process.env.GRAPE_PIDS.split(',').map(Number);
 const NAME = 'films & #1 100%';
 const COLLECTION = `/collections/${encodeURIComponent(NAME)}`;
@@ -20,16 +20,19 @@ const page = await browser.newPage({ viewport: WIDE });
 const problems = [];
 page.on('pageerror', (error) => problems.push(error.stack));
 page.on('dialog', (dialog) => problems.push(`a payload ran: ${dialog.message()}`));
-page.on('request', (request) => request.url().startsWith(url) || problems.push(request.url()));
+page.on('request', (request) => new URL(request.url()).origin === new URL(url).origin || problems.push(request.url()));
 page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && problems.push(message.text()));
+const screenshot = (name) => page.screenshot({ path: `target/screenshots/${name.replace(/\W+/g, '-')}.png`, fullPage: true });
 afterEach(async ({ name }) => {
-  await page.screenshot({ path: `target/screenshots/${name.replace(/\W+/g, '-')}.png`, fullPage: true });
+  await screenshot(name);
   deepEqual(problems.splice(0), []);
 });
 
 const card = (name) => page.getByRole('region', { name, exact: true });
 const see = (text, scope = page) => scope.getByText(text).first().waitFor();
 const press = (name) => page.getByRole('button', { name }).press('Enter');
+const button = (name, scope = page) => scope.getByRole('button', { name, exact: true });
+const dialog = (name) => page.getByRole('dialog', { name });
 const open = (name) => page.getByRole('link', { name, exact: true }).press('Enter');
 const firstColumn = (name) => card(name).locator('table').first().locator('td:first-child').allTextContents();
 
@@ -40,7 +43,31 @@ async function enter(label, text, key = 'Enter') {
 
 async function send(method, path, body) {
   const response = await fetch(url + path, { method, body, headers: { 'api-key': adminKey, 'content-type': 'application/json' } });
-  equal(response.status, 200, await response.text());
+  const text = await response.text();
+  equal(response.status, 200, text);
+  return text;
+}
+
+const result = async (...request) => JSON.parse(await send(...request)).result;
+
+/** Clicks a button of a dialog, and waits until the dialog has closed. */
+async function answer(title, name, options) {
+  await button(name, dialog(title)).click();
+  await dialog(title).waitFor({ state: 'hidden', ...options });
+}
+
+async function useKey(key) {
+  await press('API key');
+  await enter('API key', key);
+}
+
+async function request(method, path, body) {
+  await page.getByLabel('Method').selectOption(method);
+  await page.getByLabel('Path').fill(path);
+  if (body) {
+    await page.getByLabel('Body as JSON').fill(body);
+  }
+  await press('Send request');
 }
 
 test('asks for an API key', async () => {
@@ -57,15 +84,111 @@ test('accepts a key and remembers it', async () => {
   await see('Healthy', page.getByRole('status'));
 });
 
+test('shows free disk and memory', async () => {
+  for (const name of ['Free disk', 'Free memory', 'Heap used']) {
+    await see(/^[1-9][\d.,]* [MGT]iB/, page.locator('.stats > div', { hasText: `${name} on node 1` }));
+  }
+  await see('Load the sample');
+});
+
 test('explains missing collections', async () => {
   await page.goto(`${url}/dashboard#/collections?name=absent`);
   await see("doesn't exist", page.getByRole('alert'));
   await open('Collections');
   await see('There are no collections yet');
+  equal(await button('Load sample data').isDisabled(), true);
+  equal(await button('Create collection').isDisabled(), true);
+});
+
+test('loads the sample and continues after a failure', async () => {
+  await useKey(adminKey);
+  await button('Load sample data').click();
+  let batches = 0;
+  await page.route('**/collections/sample/points', (route) => (++batches === 3 ? route.abort() : route.continue()));
+  await button('Load').click();
+  await see('Cannot reach the node', dialog('Sample data'));
+  await see('1,000 of 20,000 points');
+  await screenshot('sample interrupted');
+  await page.unrouteAll();
+  await answer('Sample data', 'Load', { timeout: 240_000 });
+  await see('1–10 of 20,000 points');
+  const [king] = (await result('POST', '/collections/sample/points/scroll', '{"filter": {"must": {"key": "text", "match": {"value": "king"}}}}')).points;
+  match(await send('POST', '/collections/sample/points/query', `{"query": ${king.id}, "limit": 3, "with_payload": true, "params": {"exact": true}}`), /"queen"/);
+});
+
+test('plots the filtered vectors coloured by a field', async () => {
+  const circles = card('Plot').locator('circle');
+  await press('Plot vectors');
+  await see('500 vectors');
+  equal(await circles.count(), 500);
+  await see(/\d+ to \d+/, card('Plot').locator('.legend'));
+  await screenshot('plot of the sample');
+  await enter('Filter', "text in ('king', 'duke', 'apple')");
+  await see('3 vectors');
+  const colours = () => circles.evaluateAll((all) => new Set(all.map((circle) => getComputedStyle(circle).fill)).size);
+  equal(await colours(), 2);
+  await page.getByLabel('Colour by').selectOption('text');
+  equal(await colours(), 3);
+  await circles.filter({ hasText: 'apple' }).click();
+  match(await dialog(/^Point/).getByLabel('Payload').inputValue(), /apple/);
+  await answer(/^Point/, 'Cancel');
+});
+
+test('projects onto the directions of greatest variance', async () => {
+  const results = await page.evaluate(async (samples) => {
+    const { project } = await import('/dashboard/projection.js');
+    return samples.map(project).map(({ xs, ys, varianceShare }) =>
+      [xs, ys, [100 * varianceShare]].map((values) => values.map((value) => Math.round(Math.abs(value))).join()));
+  }, [[[9, 3, 4], [9, -3, -4], [11, 0, 0], [7, 0, 0], [9, 0.8, -0.6], [9, -0.8, 0.6]], [[1, 2]], [[1], [3]]]);
+  deepEqual(results, [['5,5,0,0,0,0', '0,0,2,2,0,0', '97'], ['0', '0', '100'], ['1,1', '0,0', '100']]);
+});
+
+test('asks before it drops a collection', async () => {
+  await button('Drop collection sample').click();
+  await screenshot('confirmation');
+  await page.keyboard.press('Enter');
+  await dialog('Drop collection').waitFor({ state: 'hidden' });
+  deepEqual(await result('GET', '/collections/sample/exists'), { exists: true });
+  await button('Drop collection sample').click();
+  await answer('Drop collection', 'Drop');
+  await see('There are no collections yet');
+});
+
+test('creates a collection after showing why the first attempt failed', async () => {
+  const form = dialog('New collection');
+  await button('Create collection').click();
+  await form.getByLabel('Name').fill(NAME);
+  await form.getByLabel('Distance').selectOption('Euclid');
+  await enter('Dimensions', '9999999');
+  await form.getByRole('alert').waitFor();
+  await screenshot('new collection');
+  await enter('Dimensions', '2');
+  await see('euclidean', card('Vectors'));
+});
+
+test('creates and drops indexes', async () => {
+  const indexes = async () => Object.entries((await result('GET', COLLECTION)).payload_schema)
+    .map(([name, index]) => `${name} ${index.data_type}`).sort();
+  // The second index takes the first one's row in the table.
+  for (const [name, type] of [['year', 'integer'], ['cast[].name', 'keyword']]) {
+    await button('Create index').click();
+    await dialog('New payload index').getByLabel('Field').fill(name);
+    await dialog('New payload index').getByLabel('Type').selectOption(type);
+    await answer('New payload index', 'Create');
+  }
+  await button('Drop index cast[].name').click();
+  deepEqual(await indexes(), ['cast[].name keyword', 'year integer']);
+  await answer('Drop the index', 'Drop');
+  await button('Create index').click();
+  await enter('Field', 'year');
+  await see('already has an index');
+  await answer('New payload index', 'Cancel');
+  deepEqual(await indexes(), ['year integer']);
 });
 
 test('shows the schema of a new collection', async () => {
-  await send('PUT', COLLECTION, '{"vectors": {"size": 2, "distance": "Euclid"}, "payload_schema": {"year": "integer"}}');
+  await useKey(readKey);
+  await open('Collections');
   await open(NAME);
   await see('euclidean', card('Vectors'));
   await see('year', card('Payload indexes'));
@@ -96,7 +219,18 @@ test('filters points and escapes payloads', async () => {
   equal(await page.locator('main img, main script').count(), 0);
 });
 
+test('keeps the applied filter when it finds similar points', async () => {
+  await page.getByLabel('Filter').fill('year = 1');
+  for (const [list, from, to] of [['Points', 3, 4], ['Query', 4, 3]]) {
+    await button(`Find similar to ${idOf(from)}`, card(list)).click();
+    await button(`Open point ${idOf(to)}`, card('Query')).waitFor();
+    deepEqual(await firstColumn('Query'), [idOf(to)]);
+  }
+});
+
 test('finds similar points and explains queries', async () => {
+  await enter('Filter', '');
+  await see('1–10 of 12 points');
   await press(`Find similar to ${idOf(4)}`);
   await see('10 hits');
   deepEqual((await firstColumn('Query')).slice(0, 2), [idOf(3), idOf(5)]);
@@ -107,11 +241,124 @@ test('finds similar points and explains queries', async () => {
   match(await card('Query').textContent(), /\d ms in the cluster.*exact_scan/);
 });
 
+const point = dialog(/^Point/);
+const openPoint = (id) => button(`Open point ${id}`, card('Points')).click();
+
+test('disables what the role does not allow', async () => {
+  for (const [key, isReadOnly] of [[readKey, true], [writeKey, false]]) {
+    await useKey(key);
+    await openPoint(idOf(2));
+    deepEqual(JSON.parse(await point.getByLabel('Vector').inputValue()), [4, 0]);
+    equal(await button('Save').isDisabled(), isReadOnly);
+    equal(await button('Delete point').isDisabled(), isReadOnly);
+    await answer(/^Point/, 'Cancel');
+    for (const name of [`Drop collection ${NAME}`, 'Create index', 'Drop index year']) {
+      equal(await button(name).isDisabled(), true, name);
+    }
+  }
+});
+
+test('edits a point without changing its other numbers', async () => {
+  await openPoint(idOf(2));
+  await point.getByLabel('Payload').fill('{"title": ');
+  await button('Save').click();
+  await see('not valid JSON', point);
+  await point.getByLabel('Payload').fill('{"title": "Edited", "big": 9007199254740993, "float": 1.0}');
+  await screenshot('point');
+  await answer(/^Point/, 'Save');
+  await see('Edited', card('Points'));
+  await openPoint(idOf(2));
+  await point.getByLabel('Vector').fill('[4, 7]');
+  await answer(/^Point/, 'Save');
+  const stored = await send('GET', `${COLLECTION}/points/${idOf(2)}`);
+  match(stored, /"big":9007199254740993\b/);
+  match(stored, /"float":1\.0/);
+  const { payload, vector } = JSON.parse(stored).result;
+  deepEqual([payload.year, vector], [undefined, [4, 7]]);
+});
+
+test('does not overwrite a concurrent change', async () => {
+  await openPoint(idOf(2));
+  await point.waitFor();
+  await send('POST', `${COLLECTION}/points/payload`, `{"points": [${idOf(2)}], "payload": {"title": "Theirs"}}`);
+  await button('Save').click();
+  await see('has changed since you opened it', point);
+  await answer(/^Point/, 'Cancel');
+  match(await send('GET', `${COLLECTION}/points/${idOf(2)}`), /Theirs/);
+});
+
+test('asks before it deletes a point and leaves an emptied page', async () => {
+  await press('Next');
+  for (const [n, footer] of [[11, '11–11 of 11 points'], [10, '1–10 of 10 points']]) {
+    await openPoint(idOf(n));
+    await button('Delete point').click();
+    await answer('Delete point', 'Cancel');
+    await send('GET', `${COLLECTION}/points/${idOf(n)}`);
+    await button('Delete point').click();
+    await answer('Delete point', 'Delete');
+    await see(footer);
+  }
+});
+
+test('sends REST requests and asks before writes', async () => {
+  await open('REST');
+  await request('GET', '//example.com/collections');
+  await see('Enter a path on this node');
+  await request('GET', '/metrics');
+  await see('grape_ready', card('Response'));
+  await request('POST', `${COLLECTION}/points/query/../delete`, '{"filter": {}}');
+  await answer('/points/delete?', 'Cancel');
+  await request('PUT', '/collections/tenants', '{"vectors": {"v": {"size": 1, "distance": "Dot"}}, "sharding_method": "custom"}');
+  await answer('Send PUT', 'Send');
+  await see('HTTP 403');
+  await useKey(adminKey);
+  await press('Send request');
+  await answer('Send PUT', 'Send');
+  await see('HTTP 200');
+  await request('POST', `${COLLECTION}/points/scroll`, '{"limit": 1}');
+  await see(`"next_page_offset": ${idOf(1)}`, card('Response'));
+});
+
+test('downloads and uploads a snapshot', async () => {
+  const { name } = await result('POST', `${COLLECTION}/snapshots`);
+  await request('GET', `${COLLECTION}/snapshots/${encodeURIComponent(name)}`);
+  await see('Download the response');
+  const [download] = await Promise.all([page.waitForEvent('download'), open('Download')]);
+  await page.getByLabel('Snapshot file').setInputFiles(await download.path());
+  await request('POST', '/collections/copy/snapshots/upload');
+  await answer('Send POST', 'Send', { timeout: 120_000 });
+  deepEqual(await result('POST', '/collections/copy/points/count', '{}'), { count: 10 });
+});
+
+test('deletes a point only under its own shard key', async () => {
+  for (const key of ['a', 'b']) {
+    await send('PUT', '/collections/tenants/shards', `{"shard_key": "${key}"}`);
+    await send('PUT', '/collections/tenants/points', `{"shard_key": "${key}", "points": [{"id": 1, "vector": {"v": [1]}}]}`);
+  }
+  await open('Collections');
+  await open('tenants');
+  await enter('Shard key', 'b');
+  await page.getByText('is listed once').waitFor({ state: 'hidden' });
+  await press('Plot vectors');
+  await see('1 vector.');
+  await openPoint(1);
+  await button('Delete point').click();
+  await answer('Delete point', 'Delete');
+  await see('No points match');
+  deepEqual((await result('POST', '/collections/tenants/points/scroll', '{}')).points.map((kept) => kept.shard_key), ['a']);
+});
+
 test('fits a narrow window', async () => {
+  await useKey(readKey);
+  await open('Collections');
+  await open(NAME);
+  await press('Plot vectors');
+  await see('10 vectors');
   await page.setViewportSize({ width: 360, height: 700 });
   const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
   equal(await overflow(), 0);
-  for (const [link, text] of [['Shards', 'Group 1'], ['Cluster', '3 of 3']]) {
+  await screenshot('narrow collection');
+  for (const [link, text] of [['REST', 'Send request'], ['Shards', 'Group 1'], ['Cluster', '3 of 3']]) {
     await open(link);
     await see(text);
     equal(await overflow(), 0, link);
@@ -139,8 +386,7 @@ test('derives rates and percentiles from the histogram', async () => {
 test('maps shards and previews a rebalance', async () => {
   await open('Shards');
   await see('requires a key with the admin role');
-  await press('API key');
-  await enter('API key', adminKey);
+  await useKey(adminKey);
   await see('Group 1');
   equal(await page.locator('.map .cell').count(), 1024);
   await page.getByLabel('Shard map').press('ArrowRight');

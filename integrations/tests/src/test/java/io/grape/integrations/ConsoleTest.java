@@ -34,11 +34,13 @@ class ConsoleTest {
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void consoleOperatesASecuredCluster(@TempDir Path directory) throws Exception {
         ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, new SecureRandom());
+        ApiKey.Generated writer = ApiKey.generate("writer", Role.WRITE, new SecureRandom());
         ApiKey.Generated reader = ApiKey.generate("reader", Role.READ, new SecureRandom());
         Path keys = directory.resolve("keys");
-        KeyFile.write(keys, List.of(admin.key(), reader.key()));
+        KeyFile.write(keys, List.of(admin.key(), writer.key(), reader.key()));
         List<String> program = new ArrayList<>(List.of("env", "GRAPE_SECURITY_KEYS_FILE=" + keys));
-        program.addAll(JavaCommand.of(GrapeCli.class.getName(), List.of("-Xmx256m", "-XX:TieredStopAtLevel=1")));
+        String home = "-Dgrape.home=" + Path.of("../..").toAbsolutePath();
+        program.addAll(JavaCommand.of(GrapeCli.class.getName(), List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", home)));
 
         try (LocalCluster cluster =
                 LocalCluster.create(new ClusterSpec(3, directory.resolve("nodes"), program, "force"), false)) {
@@ -48,6 +50,7 @@ class ConsoleTest {
             Map<String, String> environment = Map.of(
                     "GRAPE_URL", cluster.httpUrl(1),
                     "GRAPE_ADMIN_KEY", admin.token(),
+                    "GRAPE_WRITE_KEY", writer.token(),
                     "GRAPE_READ_KEY", reader.token(),
                     "GRAPE_PIDS", cluster.pid(1) + "," + cluster.pid(2) + "," + cluster.pid(3));
 

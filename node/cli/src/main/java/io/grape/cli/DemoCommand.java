@@ -52,14 +52,13 @@ final class DemoCommand extends BaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path home = GrapeHome.directory();
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         BufferedReader promptInput = terminal.isEmpty() || noPrompt
                 ? null
                 : new BufferedReader(terminal.get().reader());
         DemoSettings settings = new DemoSettings(
                 nodes,
-                wordFile != null ? wordFile : home.resolve("data/glove-20k.gvec"),
+                wordFile != null ? wordFile : GrapeHome.sampleFile(),
                 directory != null
                         ? directory.toAbsolutePath()
                         : GrapeHome.workDirectory()

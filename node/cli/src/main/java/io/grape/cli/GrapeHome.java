@@ -11,6 +11,11 @@ final class GrapeHome {
         return Path.of(System.getProperty("grape.home", ".")).toAbsolutePath().normalize();
     }
 
+    /** Returns the bundled file of word vectors. */
+    static Path sampleFile() {
+        return directory().resolve("data/glove-20k.gvec");
+    }
+
     /** Returns the directory for the files of the demo and local clusters. The installation itself may be read-only. */
     static Path workDirectory() {
         return Path.of(System.getProperty("grape.work.dir", ".grape"))

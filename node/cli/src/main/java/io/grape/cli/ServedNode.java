@@ -178,6 +178,11 @@ public final class ServedNode implements Host, AutoCloseable {
     }
 
     @Override
+    public Path sampleFile() {
+        return GrapeHome.sampleFile();
+    }
+
+    @Override
     public long minFreeBytes() {
         return minFreeBytes;
     }

@@ -105,6 +105,7 @@ class ScopedKeyTest {
                         "POST /collections/aliases",
                         "GET /grape/v1/collections",
                         "POST /grape/v1/filter",
+                        "GET /grape/v1/caller",
                         "GET /grape/v1/openapi.yaml");
     }
 

@@ -105,6 +105,15 @@ class SecuredClusterTest {
     }
 
     @Test
+    void callerHasTheRoleOfItsKey() {
+        for (Role role : Role.values()) {
+            assertThat(cluster.send(cluster.gateway(0), cluster.key(role), "GET", "/grape/v1/caller", "")
+                            .body())
+                    .containsIgnoringCase("\"" + role.name() + "\"");
+        }
+    }
+
+    @Test
     void clusterInformationShowsEveryMemberAndCountsEachPointOnce() {
         Wait.until("node 0 to vote", () -> get("/cluster").at("/raft_info/is_voter").asBoolean());
         assertThat(get("/cluster").get("peers").propertyNames()).containsExactly("0", "1", "2");

@@ -148,6 +148,11 @@ public final class TestCluster implements AutoCloseable {
             }
 
             @Override
+            public Path sampleFile() {
+                return Path.of("../../data/glove-20k.gvec");
+            }
+
+            @Override
             public long minFreeBytes() {
                 return 0;
             }

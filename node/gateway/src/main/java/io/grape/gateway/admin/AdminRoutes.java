@@ -3,6 +3,7 @@ package io.grape.gateway.admin;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.QueryResult;
 import io.grape.codecs.Role;
+import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Host;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.http.Call;
@@ -16,8 +17,11 @@ import io.grape.model.json.Trees;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.where.WhereParser;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -59,6 +63,8 @@ public final class AdminRoutes {
                         call -> CollectionSummary.of(collection(call).describe())),
                 Route.json("POST", PREFIX + "/collections/{name}/explain", Role.READ, AdminRoutes::explain),
                 Route.json("POST", PREFIX + "/filter", Role.READ, AdminRoutes::parseFilter),
+                Route.json("GET", PREFIX + "/caller", Role.READ, AdminRoutes::caller),
+                new Route("GET", PREFIX + "/sample", Role.READ, _ -> sample()),
                 new Route("GET", PREFIX + "/openapi.yaml", Role.READ, _ -> openApi()));
     }
 
@@ -126,6 +132,21 @@ public final class AdminRoutes {
                     + MAX_EXPRESSION_CHARS + "; write the filter as JSON");
         }
         return FilterCodec.encode(WhereParser.parse(where));
+    }
+
+    private static JsonNode caller(Call call) {
+        return Trees.object().put("role", call.caller().role().name().toLowerCase(Locale.ROOT));
+    }
+
+    private Reply sample() {
+        Path file = host.sampleFile();
+        if (!Files.isReadable(file)) {
+            throw new ApiException(
+                    404,
+                    "Not found: this installation has no data/" + file.getFileName()
+                            + "; copy it from the distribution archive");
+        }
+        return new Reply(200, Map.of("Content-Type", "application/octet-stream"), out -> Files.copy(file, out));
     }
 
     private static Reply openApi() {

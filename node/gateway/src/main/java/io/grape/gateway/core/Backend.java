@@ -98,11 +98,20 @@ public final class Backend implements AutoCloseable {
      * @throws ApiException with 401 if the key has been revoked since, or 503 while the node is starting or stopping
      */
     public Operations operations(String key) {
+        return client.view(caller(key), key);
+    }
+
+    /**
+     * Returns the holder of the key of an authorized request.
+     *
+     * @throws ApiException with 401 if the key has been revoked since
+     */
+    public Principal caller(String key) {
         Principal caller = host.authenticate(key);
         if (caller == null) {
             throw new ApiException(401, "Invalid API key");
         }
-        return client.view(caller, key);
+        return caller;
     }
 
     SnapshotJobs snapshotJobs() {

@@ -49,6 +49,9 @@ public interface Host {
     /** Returns the directory for collection snapshots, which need not exist. */
     Path snapshotDirectory();
 
+    /** Returns the bundled file of word vectors that the console loads, which need not exist. */
+    Path sampleFile();
+
     /** Returns the free disk space below which the node rejects writes. */
     long minFreeBytes();
 

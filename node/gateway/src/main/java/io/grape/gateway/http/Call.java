@@ -1,5 +1,6 @@
 package io.grape.gateway.http;
 
+import io.grape.codecs.Principal;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.SnapshotOperations;
 import java.io.IOException;
@@ -22,6 +23,9 @@ public interface Call {
 
     /** Returns the JSON body, or a missing node if there is none. */
     JsonNode body();
+
+    /** Returns the holder of the request's key, without contacting the cluster. */
+    Principal caller();
 
     /** Returns access to the cluster with the caller's key. */
     Operations operations();

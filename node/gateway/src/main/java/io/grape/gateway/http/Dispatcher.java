@@ -1,5 +1,6 @@
 package io.grape.gateway.http;
 
+import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
@@ -278,6 +279,11 @@ final class Dispatcher extends Handler.Abstract {
         public JsonNode body() {
             admit();
             return body;
+        }
+
+        @Override
+        public Principal caller() {
+            return backend.caller(key);
         }
 
         @Override

@@ -16,8 +16,13 @@ import tools.jackson.databind.JsonNode;
  * @param handler produces the reply; it may block, and whatever it throws is sent in the error envelope
  */
 public record Route(String method, String path, @Nullable Role role, Function<Call, Reply> handler) {
-    private static final List<String> COLLECTION_PATHS =
-            List.of("/collections", "/aliases", "/grape/v1/collections", "/grape/v1/filter", "/grape/v1/openapi.yaml");
+    private static final List<String> COLLECTION_PATHS = List.of(
+            "/collections",
+            "/aliases",
+            "/grape/v1/caller",
+            "/grape/v1/collections",
+            "/grape/v1/filter",
+            "/grape/v1/openapi.yaml");
 
     /** Returns a route that sends its result in Qdrant's envelope. */
     public static Route json(String method, String path, Role role, Function<Call, JsonNode> result) {

@@ -193,6 +193,31 @@ paths:
                 allOf: [{$ref: '#/components/schemas/Success'}]
                 properties: {result: {type: object}}
         default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/caller:
+    get:
+      operationId: getCaller
+      summary: The role of the request's API key; `admin` on a node without keys
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: object, properties: {role: {type: string, enum: [read, write, admin]}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/sample:
+    get:
+      operationId: getSample
+      summary: The bundled word vectors, as a `.gvec` file
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/octet-stream: {}
+        default: {$ref: '#/components/responses/Failure'}
   /grape/v1/openapi.yaml:
     get:
       operationId: getOpenApi

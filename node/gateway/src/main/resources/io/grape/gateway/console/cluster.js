@@ -1,6 +1,7 @@
-// The cluster page: health, traffic, nodes and Raft groups.
-import { get } from './api.js';
-import { count, groupName, nodeName } from './format.js';
+// The cluster page: health, free disk and memory, traffic, nodes and Raft groups.
+import { fetchText, get } from './api.js';
+import { bytes, count, groupName, nodeName } from './format.js';
+import { gauge } from './metrics.js';
 import { trafficCharts } from './traffic.js';
 import { badge, card, h, heading, live, loading, muted, patch, stats, table } from './ui.js';
 
@@ -21,6 +22,25 @@ function summary(cluster) {
 function reasonList({ health, reasons }) {
   return reasons.length > 0
     && h(`ul.notice.${health}`, { ariaLabel: 'Health reasons' }, reasons.map((reason) => h('li', {}, reason)));
+}
+
+function capacity(nodeId, metrics) {
+  const size = (series) => {
+    const value = gauge(metrics, series);
+    return value >= 0 ? bytes(value) : '–';
+  };
+  const usage = (used, limit) => [size(used), muted(` of ${size(limit)}`)];
+  return stats({
+    [`Free disk on node ${nodeId}`]: size('grape_disk_free_bytes'),
+    [`Free memory on node ${nodeId}`]: size('grape_memory_available_bytes'),
+    [`Heap used on node ${nodeId}`]: usage('jvm_memory_used_bytes{area="heap"}', 'jvm_memory_max_bytes{area="heap"}'),
+    [`Data on node ${nodeId}`]: size('grape_store_bytes'),
+  });
+}
+
+function welcome({ health, points }) {
+  return health === 'green' && points === 0 && h('p.notice.plain', {},
+    'There are no points yet. ', h('a', { href: '#/collections' }, 'Load the sample or create a collection.'));
 }
 
 function nodeTable(members) {
@@ -50,19 +70,21 @@ function groupTable(groups) {
 }
 
 export function clusterPage(signal) {
-  const [overview, nodes, groups] = [h('div'), loading(), loading()];
+  const [overview, resources, nodes, groups] = [h('div'), h('div'), loading(), loading()];
   const source = muted('');
   const traffic = trafficCharts(signal);
 
   async function refresh() {
     const cluster = await get('/grape/v1/cluster', signal);
     patch(source, `Connected to node ${cluster.node_id}`);
-    patch(overview, summary(cluster), reasonList(cluster));
+    patch(overview, summary(cluster), reasonList(cluster), welcome(cluster));
     patch(nodes, nodeTable(cluster.members));
     patch(groups, groupTable(cluster.groups));
-    await traffic.refresh();
+    const metrics = await fetchText('GET', '/metrics', undefined, signal);
+    patch(resources, capacity(cluster.node_id, metrics));
+    traffic.update(metrics);
   }
 
-  const content = h('div', {}, overview, traffic.element, card('Nodes', nodes), card('Raft groups', groups));
+  const content = h('div', {}, overview, resources, traffic.element, card('Nodes', nodes), card('Raft groups', groups));
   return [heading('Cluster', source), live(signal, refresh, content)];
 }

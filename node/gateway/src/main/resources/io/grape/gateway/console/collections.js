@@ -1,9 +1,16 @@
 // The list of collections, and the page of one collection.
-import { get } from './api.js';
+import { collectionPath, get } from './api.js';
 import { count, plural, vectorName } from './format.js';
+import { vectorPlot } from './plot.js';
+import { pointOpener } from './point.js';
 import { pointBrowser } from './points.js';
 import { queryEditor } from './query.js';
+import { hasRole, refreshRole } from './roles.js';
+import { sampleButton } from './sample.js';
+import { createCollectionButton, createIndexButton, dropCollectionButton, dropIndexButton } from './schema.js';
 import { badge, card, empty, fill, h, heading, live, loading, muted, patch, progress, stats, table } from './ui.js';
+
+const collectionLink = (name) => `#/collections?${new URLSearchParams({ name })}`;
 
 function indexing({ points, vectors, unindexed_vectors: pendingVectors, unindexed_payloads: pendingPayloads }) {
   if (pendingVectors + pendingPayloads === 0) {
@@ -22,13 +29,8 @@ function vectorBadge({ name, kind, dimension, metric }) {
 }
 
 function collectionTable(collections) {
-  if (collections.length === 0) {
-    return empty(h('p', {}, 'There are no collections yet. Create one:'),
-      h('pre', {}, `curl -X PUT ${location.origin}/collections/films \\\n`
-        + `  --json '{"vectors": {"size": 3, "distance": "Cosine"}}'`));
-  }
   return table(collections,
-    ['Name', ({ name }) => h('a', { href: `#/collections?${new URLSearchParams({ name })}` }, name)],
+    ['Name', ({ name }) => h('a', { href: collectionLink(name) }, name)],
     ['Aliases', ({ aliases }) => aliases.join(', ') || '–'],
     ['Vectors', ({ vectors }) => vectors.map(vectorBadge)],
     ['Indexing', indexing],
@@ -37,15 +39,25 @@ function collectionTable(collections) {
 
 export function collectionsPage(signal) {
   const [list, total] = [loading(), muted('')];
+  const visit = (name) => signal.aborted || location.assign(collectionLink(name));
   async function refresh() {
+    await refreshRole(signal);
     const collections = await get('/grape/v1/collections', signal);
     patch(total, plural(collections.length, 'collection'));
-    patch(list, collectionTable(collections));
+    patch(list,
+      collections.length > 0 && collectionTable(collections),
+      collections.every(({ points }) => points === 0) && empty(
+        h('p', {}, `There are no ${collections.length === 0 ? 'collections' : 'points'} yet. Try Grape with 20,000 word vectors.`),
+        sampleButton(visit),
+        !hasRole('admin') && h('p', {}, 'Creating a collection requires a key with the admin role.')));
   }
-  return [heading('Collections', total), live(signal, refresh, h('div.card', {}, list))];
+  return [
+    heading('Collections', h('div.actions', {}, total, createCollectionButton(visit))),
+    live(signal, refresh, h('div.card', {}, list)),
+  ];
 }
 
-function schema({ vectors, indexes: explicit, automatic_indexes: automatic }) {
+function schema({ vectors, indexes: explicit, automatic_indexes: automatic }, createButton, dropButton) {
   const indexes = [...explicit, ...automatic.map((path) => ({ path, type: 'automatic' }))];
   return h('div.columns', {},
     card('Vectors', vectors.length === 0 ? empty('This collection has no vectors.') : table(vectors,
@@ -56,15 +68,30 @@ function schema({ vectors, indexes: explicit, automatic_indexes: automatic }) {
       ['Dimensions', (vector) => (vector.kind === 'sparse' ? '–' : count(vector.dimension)), 'number'])),
     card('Payload indexes', indexes.length === 0 ? empty('None yet. Filters scan the payloads.') : table(indexes,
       ['Path', (index) => h('code', {}, index.path)],
-      ['Type', (index) => index.type])));
+      ['Type', (index) => index.type],
+      ['Action', (index) => index.type !== 'automatic' && dropButton(index.path), 'number']), createButton));
+}
+
+function pointTools(path, vectors, signal) {
+  const open = pointOpener(path, () => tools.forEach((tool) => tool.reload()), signal);
+  const editor = queryEditor(path, vectors, open, signal);
+  const browser = pointBrowser(path, { open, findSimilar: editor.findSimilar, onSelected: () => plot.reload() }, signal);
+  const plot = vectorPlot(path, vectors, { open, selection: browser.selection }, signal);
+  const tools = [browser, plot, editor];
+  return tools.map((tool) => tool.element);
 }
 
 export function collectionPage(name, signal) {
-  const path = `/collections/${encodeURIComponent(name)}`;
-  const [overview, tools] = [loading(), h('div')];
+  const path = collectionPath(name);
+  const [actions, overview, tools] = [h('div'), loading(), h('div')];
+  const onAltered = () => signal.aborted || refresh();
+  let collection;
 
   async function refresh() {
-    const collection = await get(`/grape/v1${path}`, signal);
+    await refreshRole(signal);
+    collection = await get(`/grape/v1${path}`, signal);
+    // The page's name may be an alias.
+    patch(actions, dropCollectionButton(collection.name, () => signal.aborted || location.assign('#/collections')));
     patch(overview,
       stats({
         Points: count(collection.points),
@@ -72,12 +99,15 @@ export function collectionPage(name, signal) {
         'Unindexed vectors': count(collection.unindexed_vectors),
         'Unindexed payloads': count(collection.unindexed_payloads),
       }),
-      schema(collection));
+      schema(collection, createIndexButton(path, () => collection.indexes, onAltered), (field) => dropIndexButton(path, field, onAltered)));
     if (!tools.hasChildNodes()) {
-      const editor = queryEditor(path, collection.vectors, signal);
-      fill(tools, pointBrowser(path, editor.findSimilar, signal), editor.element);
+      fill(tools, pointTools(path, collection.vectors, signal));
     }
   }
 
-  return [heading(name, h('a', { href: '#/collections' }, 'All collections')), live(signal, refresh, overview), tools];
+  return [
+    heading(name, h('div.actions', {}, h('a', { href: '#/collections' }, 'All collections'), actions)),
+    live(signal, refresh, overview),
+    tools,
+  ];
 }

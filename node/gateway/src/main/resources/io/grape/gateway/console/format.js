@@ -11,6 +11,10 @@ export const vectorName = (name) => name || '(default)';
 export const nodeName = (id) => (id < 0 ? 'None' : `Node ${id}`);
 export const groupName = (id) => (id === 0 ? 'Metadata' : `Group ${id}`);
 export const sum = (items, valueOf) => items.reduce((total, item) => total + valueOf(item), 0);
+export const abbreviate = (text, maxChars) => (text.length > maxChars ? `${text.slice(0, maxChars)}…` : text);
+
+/** Rounds a large number whose digits the parser kept, and returns any other value unchanged. */
+export const toNumber = (value) => (JSON.isRawJSON?.(value) ? Number(value.rawJSON) : value);
 
 export function bytes(value) {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

@@ -2,6 +2,8 @@
 import { apiKey } from './api.js';
 import { clusterPage } from './cluster.js';
 import { collectionPage, collectionsPage } from './collections.js';
+import { closeDialogs } from './dialogs.js';
+import { restPage } from './rest.js';
 import { shardsPage } from './shards.js';
 
 const main = document.querySelector('main');
@@ -19,6 +21,8 @@ function route(signal) {
       return [path, shardsPage(signal)];
     case '#/collections':
       return [path, name ? collectionPage(name, signal) : collectionsPage(signal)];
+    case '#/rest':
+      return [path, restPage(signal)];
     default:
       return ['#/cluster', clusterPage(signal)];
   }
@@ -26,6 +30,7 @@ function route(signal) {
 
 function show() {
   visit.abort();
+  closeDialogs();
   visit = new AbortController();
   hasPrompted = false;
   const [path, elements] = route(visit.signal);

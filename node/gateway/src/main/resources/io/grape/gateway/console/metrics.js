@@ -1,7 +1,10 @@
-// Derives rates and percentiles from the node's Prometheus histogram of request latency.
+// Reads the node's Prometheus metrics: gauges, and rates and percentiles from the histogram of request latency.
 
 const READ_KINDS = new Set(['search', 'get']);
 const WRITE_KINDS = new Set(['upsert', 'update', 'delete']);
+
+/** Returns the value of a series, given as its name and labels, or NaN if it is absent. */
+export const gauge = (text, series) => Number(text.split('\n').find((line) => line.startsWith(`${series} `))?.slice(series.length));
 
 /** Returns the request totals, and for each bucket bound in seconds the successful reads and writes within it. */
 export function parseTotals(text) {

@@ -16,16 +16,17 @@ function payloadCell({ payload }) {
     h('summary', {}, h('code', {}, `${text.slice(0, PREVIEW_CHARS)}…`)), full);
 }
 
-/** Shows points or hits. Without findSimilar, the rows have no button. */
-export function pointTable(points, findSimilar) {
+/** Shows points or hits. Both actions take a point, and findSimilar is optional. */
+export function pointTable(points, open, findSimilar) {
   return table(points,
-    ['Id', (point) => h('code', {}, pointId(point.id))],
+    ['Id', (point) =>
+      h('button.link', { ariaLabel: `Open point ${pointId(point.id)}`, onclick: () => open(point) }, pointId(point.id))],
     'shard_key' in points[0] && ['Shard key', (point) => h('code', {}, JSON.stringify(point.shard_key))],
     'score' in points[0] && ['Score', (point) => JSON.stringify(point.score), 'number'],
     ['Payload', payloadCell, 'wide'],
     points.some((point) => point.vector) && ['Vector', (point) => payloadCell({ payload: point.vector }), 'wide'],
-    findSimilar && ['Action', ({ id, shard_key: key }) =>
-      h('button.small', { ariaLabel: `Find similar to ${pointId(id)}`, onclick: () => findSimilar(id, key) }, 'Find similar')]);
+    findSimilar && ['Action', (point) =>
+      h('button.small', { ariaLabel: `Find similar to ${pointId(point.id)}`, onclick: () => findSimilar(point) }, 'Find similar')]);
 }
 
 /** As in the CLI, digits are a number unless they are in double quotes. */
@@ -36,18 +37,24 @@ function parseShardKey(text) {
   return text === '' ? undefined : text.replace(/^"(.*)"$/, '$1');
 }
 
-export function pointBrowser(path, findSimilar, pageSignal) {
+/** Returns the card, and functions that return the applied filter and shard key and that read the current page again. */
+export function pointBrowser(path, { open, findSimilar, onSelected }, pageSignal) {
   const output = loading();
   const present = presenter(output, pageSignal);
   const where = h('input', { ariaLabel: 'Filter', placeholder: "year >= 2020 and lang in ('en', 'fr')", spellcheck: false });
   const shardKey = h('input', { ariaLabel: 'Shard key', placeholder: 'All shard keys', spellcheck: false });
+  let shown = { selection: {}, offsets: [] };
 
   /** `offsets` holds the first id of each page from the second to the one to show. */
   async function page(selection, total, offsets, signal) {
     const { points, next_page_offset: next } =
       await post(`${path}/points/scroll`, { ...selection, limit: PAGE_SIZE, offset: offsets.at(-1) }, signal);
+    if (points.length === 0 && offsets.length > 0) {
+      return page(selection, total, offsets.slice(0, -1), signal);
+    }
+    shown = { selection, offsets };
     if (points.length === 0) {
-      return empty(selection.filter || selection.shard_key !== undefined || offsets.length > 0 ? 'No points match.' : 'This collection has no points.');
+      return empty(selection.filter || selection.shard_key !== undefined ? 'No points match.' : 'This collection has no points.');
     }
     const spansKeys = 'shard_key' in points[0] && selection.shard_key === undefined;
     if (spansKeys && !shardKey.parentNode) {
@@ -58,7 +65,7 @@ export function pointBrowser(path, findSimilar, pageSignal) {
     const skipped = offsets.length * PAGE_SIZE;
     return [
       ...(spansKeys ? [h('div.toolbar', {}, muted('An id under several shard keys is listed once. Enter a key to see all its points.'))] : []),
-      pointTable(points, findSimilar),
+      pointTable(points, open, findSimilar && ((point) => findSimilar(point, selection.filter))),
       h('footer', {}, `${count(skipped + 1)}–${count(skipped + points.length)} of ${plural(total, 'point')}`,
         h('div.actions', {},
           button('Previous', offsets.length === 0, offsets.slice(0, -1)),
@@ -66,13 +73,22 @@ export function pointBrowser(path, findSimilar, pageSignal) {
     ];
   }
 
+  async function countedPage({ selection, offsets }, signal) {
+    const matches = await post(`${path}/points/count`, selection, signal);
+    return page(selection, matches.count, offsets, signal);
+  }
+
   async function firstPage(signal) {
     const filter = where.value.trim() ? await post('/grape/v1/filter', { where: where.value }, signal) : undefined;
-    const selection = { filter, shard_key: parseShardKey(shardKey.value) };
-    const matches = await post(`${path}/points/count`, selection, signal);
-    return page(selection, matches.count, [], signal);
+    const elements = await countedPage({ selection: { filter, shard_key: parseShardKey(shardKey.value) }, offsets: [] }, signal);
+    onSelected();
+    return elements;
   }
 
   present(firstPage);
-  return card('Points', [form('form.toolbar', () => present(firstPage), where, h('button', {}, 'Apply filter')), output]);
+  return {
+    element: card('Points', [form('form.toolbar', () => present(firstPage), where, h('button', {}, 'Apply filter')), output]),
+    selection: () => shown.selection,
+    reload: () => present((signal) => countedPage(shown, signal)),
+  };
 }

@@ -1,5 +1,4 @@
 // Throughput and latency charts.
-import { fetchText } from './api.js';
 import { decimal } from './format.js';
 import { between, parseTotals } from './metrics.js';
 import { card, h, muted } from './ui.js';
@@ -59,8 +58,8 @@ export function trafficCharts(signal) {
     element: h('div.columns', {},
       card('Throughput', throughput.element, muted('requests per second on this node')),
       card('Latency', latency.element, muted('milliseconds on this node'))),
-    async refresh() {
-      const totals = parseTotals(await fetchText('/metrics', signal));
+    update(metrics) {
+      const totals = parseTotals(metrics);
       const time = Date.now() / 1000;
       if (previous) {
         samples = [...samples, { time, ...between(previous.totals, totals, time - previous.time) }].slice(-MAX_SAMPLES);

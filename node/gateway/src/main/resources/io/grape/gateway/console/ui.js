@@ -40,6 +40,8 @@ export const empty = (...children) => h('div.empty', {}, children);
 export const loading = () => h('div', {}, empty('Loading…'));
 export const failure = (error) => h('p.notice.red', { role: 'alert' }, error.message);
 export const heading = (title, ...extras) => h('div.heading', {}, h('h1', {}, title), extras);
+export const field = (label, input) => h('label.field', {}, label, input);
+export const select = (values, properties) => h('select', properties, values.map((value) => h('option', { value }, value)));
 
 /** The bar is indeterminate if max is 0. */
 export const progress = (label, value, max) => h('progress', { ariaLabel: label, ...(max > 0 && { max, value }) });
@@ -107,6 +109,14 @@ export function presenter(output, pageSignal) {
       }
     }
   };
+}
+
+/** A keydown handler for a text area in a form. */
+export function submitOnCtrlEnter(event) {
+  if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
+    event.preventDefault();
+    event.target.form.requestSubmit();
+  }
 }
 
 /** Creates a form that calls the action instead of navigating. */

@@ -33,6 +33,17 @@ class AdminRoutesTest {
     }
 
     @Test
+    void callerIsAnAdminOnANodeWithoutKeys() {
+        assertThat(get("/caller").get("role").asString()).isEqualTo("admin");
+    }
+
+    @Test
+    void servesTheBundledSample() {
+        assertThat(cluster.send("GET", "/grape/v1/sample", "").body().substring(0, 8))
+                .isEqualTo("GRAPEVEC");
+    }
+
+    @Test
     void explainsAQueryWithAParsedFilter() {
         cluster.send("PUT", "/collections/explained", """
                 {"vectors": {"size": 2, "distance": "Dot"}, "payload_schema": {"year": "integer"}}""");

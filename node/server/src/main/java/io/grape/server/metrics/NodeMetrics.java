@@ -1,10 +1,11 @@
 package io.grape.server.metrics;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Node identity and readiness metrics.
+ * Node identity, readiness and memory metrics.
  *
  * @param nodeId local node id
  * @param version Grape version
@@ -23,5 +24,9 @@ public record NodeMetrics(int nodeId, String version, BooleanSupplier isReady) {
                 "grape_ready",
                 "1 if /readyz reports the node as ready, otherwise 0.",
                 () -> isReady.getAsBoolean() ? 1 : 0);
+        registrar.gauge(
+                "grape_memory_available_bytes",
+                "Free memory and reclaimable file cache, within any cgroup limit. NaN except on Linux.",
+                () -> AvailableMemory.bytes(Path.of("/")));
     }
 }
