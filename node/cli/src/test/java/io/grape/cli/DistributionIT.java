@@ -92,7 +92,11 @@ class DistributionIT {
 
         assertThat(modules).hasSize(jars.length);
         for (ModuleDescriptor module : modules) {
-            assertThat(module.packages()).isNotEmpty().allMatch(name -> name.startsWith(module.name()));
+            assertThat(module.packages())
+                    // Chronicle generates a class of grape-vectors into its own package.
+                    .filteredOn(name -> !name.equals("net.openhft.chronicle.hash"))
+                    .isNotEmpty()
+                    .allMatch(name -> name.startsWith(module.name()));
         }
     }
 

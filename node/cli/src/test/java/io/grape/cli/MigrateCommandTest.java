@@ -26,7 +26,9 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorSpec;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.raft.core.BootstrapPolicy;
@@ -109,7 +111,9 @@ class MigrateCommandTest {
                 throw new GrapeException(ErrorCode.IO_FAILURE, "interrupted");
             }
         });
-        assertThatThrownBy(() -> migrate.run(ClientConfig.of(endpoint), name)).hasMessageContainingAll("interrupted", "Progress is saved");
+        assertThatThrownBy(() -> migrate.run(ClientConfig.of(endpoint), name)).hasMessageContainingAll("interrupted", "Progress is saved")
+                .cause()
+                .hasNoSuppressedExceptions();
     }
 
     private static String[] transport(boolean usesGrpc) {
@@ -164,11 +168,13 @@ class MigrateCommandTest {
         List<ShardKey> keys = List.of(ShardKey.of(1), ShardKey.of("1"), ShardKey.of("empty"));
         tenants.createShardKeys(keys);
         tenants.withShardKey(keys.get(0)).upsert(numbered(40));
-        tenants.withShardKey(keys.get(1)).upsert(numbered(3));
+        List<Point> others = IntStream.range(0, 3).mapToObj(id -> Point.of(id, new float[] {0, 1})).toList();
+        tenants.withShardKey(keys.get(1)).upsert(others);
 
         assertThat(migrate(ExitCode.OK, transport(usesGrpc))).contains("both sides have 43 points");
 
         assertThat(keys).map(key -> target.on("tenants").withShardKey(key).count().points()).containsExactly(40L, 3L, 0L);
+        assertThat(points(target.on("tenants").withShardKey(keys.get(1)))).isEqualTo(others);
     }
 
     @Test
@@ -215,6 +221,53 @@ class MigrateCommandTest {
         assertThat(migrate(ExitCode.OK)).contains("both sides have 30 points");
 
         assertThat(SchemaCodec.encode(target.collection("strict").schema()).toString()).contains("\"max_query_limit\":7");
+    }
+
+    @Test
+    void expiryAndStrictModeWaitUntilTheCopyIsFinished() {
+        CollectionSchema schema = CollectionSchema.of(2, Metric.DOT).withExpiry("until").options(StrictMode.enabled(true).toOptions());
+        source.on(source.createCollection("sessions", schema)).upsert(numbered(3));
+        try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", 0)) {
+            copyHalf(remote, "sessions");
+        }
+        CollectionSchema unfinished = target.on("sessions").describe().schema();
+        assertThat(unfinished.expiryField()).isNull();
+        assertThat(StrictMode.of(unfinished)).isNull();
+
+        assertThat(migrate(ExitCode.OK)).contains("both sides have 3 points");
+        CollectionSchema finished = target.on("sessions").describe().schema();
+        assertThat(finished.expiryField()).isEqualTo(schema.expiryField());
+        assertThat(StrictMode.of(finished)).isNotNull();
+    }
+
+    @Test
+    void sampleFitsTheReadRateLimitOfBothSides() {
+        CollectionClient limited = source.on(source.createCollection("limited", 2, Metric.DOT));
+        limited.upsert(numbered(200));
+        StrictMode mode = StrictMode.enabled(true).limit(StrictMode.Limit.READ_RATE_LIMIT, 40);
+        limited.setStrictMode(mode);
+        assertThat(migrate(ExitCode.OK)).contains("200 points, and 20 sampled points match");
+        assertThat(migrate(ExitCode.OK)).contains("only compared", "20 sampled points match");
+    }
+
+    @Test
+    void exhaustedRateLimitIsNotMistakenForAWrongGrpcPort() {
+        CollectionClient busy = source.on(source.createCollection("busy", 2, Metric.DOT));
+        busy.setStrictMode(StrictMode.enabled(true).limit(StrictMode.Limit.READ_RATE_LIMIT, 1));
+        try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", gateway.grpcPort())) {
+            // The first probe takes the only token.
+            assertThat(remote.open("busy").description().notes()).isEmpty();
+            assertThat(remote.open("busy").description().notes()).isEmpty();
+        }
+    }
+
+    @Test
+    void indexesAreComparedByTypeButNotByExplicitDefaults() {
+        CollectionSchema plain = CollectionSchema.of(2, Metric.DOT);
+        source.createCollection("indexed", plain.withIndex("a", PayloadIndex.of(IndexType.TEXT).explicitDefaults(List.of("lowercase"))));
+        assertThat(migrate(ExitCode.OK)).contains("Verified");
+        target.on("indexed").createIndex("a", IndexType.KEYWORD);
+        assertThat(migrate(ExitCode.CHECK_FAILED)).contains("lacks the payload index 'a' of type text");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.grape.model.schema.VectorSpec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ final class CopyCheck {
         }
         RemoteCollection.Description expected = source.description();
         requireAll("vector", vectors(expected.schema()), vectors(info.schema()));
-        requireAll("payload index", expected.schema().indexes().keySet(), info.schema().indexes().keySet());
+        requireAll("payload index", indexes(expected.schema()), indexes(info.schema()));
         requireAll("alias", expected.aliases().stream().filter(alias -> !alias.equals(info.name())).toList(), info.aliases());
         Set<ShardKey> keys = info.schema().sharding() == Sharding.BY_KEY ? Set.copyOf(copy.shardKeys()) : Set.of();
         requireAll("shard key", expected.shardKeys(), keys);
@@ -66,6 +67,13 @@ final class CopyCheck {
     private static List<String> vectors(CollectionSchema schema) {
         return schema.columns().stream()
                 .map(column -> "'" + column.name() + "' " + SchemaCodec.encodeVector(column.spec().options(Payloads.empty())))
+                .toList();
+    }
+
+    /** Omits the parameters, because servers differ in which defaults they report. */
+    private static List<String> indexes(CollectionSchema schema) {
+        return schema.indexes().entrySet().stream()
+                .map(index -> "'" + index.getKey() + "' of type " + index.getValue().type().name().toLowerCase(Locale.ROOT))
                 .toList();
     }
 

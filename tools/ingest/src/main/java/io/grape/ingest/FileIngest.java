@@ -305,7 +305,7 @@ final class FileIngest {
     static boolean mayBeCommitted(ErrorCode code) {
         return switch (code) {
             case TIMED_OUT, CLIENT_CLOSED, LEADERSHIP_LOST, SESSION_EXPIRED, INTERNAL, IO_FAILURE -> true;
-            case MEMORY_LIMIT, STORAGE_FULL, FORBIDDEN -> true;
+            case MEMORY_LIMIT, STORAGE_FULL, FORBIDDEN, RATE_LIMITED, STRICT_MODE_VIOLATION -> true;
             default -> false;
         };
     }
@@ -343,7 +343,13 @@ final class FileIngest {
             Thread.currentThread().interrupt();
             throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for responses", interrupted);
         }
-        checkpointAndReport(source, rejects, false);
+        try {
+            checkpointAndReport(source, rejects, false);
+        } catch (GrapeException failure) {
+            // Otherwise abort would wait for these permits until the stall timeout.
+            permits.release(count);
+            throw failure;
+        }
     }
 
     private void checkpointAndReport(RowReader source, RejectFile rejects, boolean saveNow) throws IOException {

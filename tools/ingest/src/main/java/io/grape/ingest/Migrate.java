@@ -14,6 +14,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.StrictMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,18 +116,33 @@ public final class Migrate {
             }
             createAliases(client, info.name());
             MigrateResult result = new CopyCheck(source, collection).run(copied);
-            List<SchemaChange> last = new ArrayList<>(source.description().restrictions());
-            last.add(new SchemaChange.SetMetadata(Trees.object().putNull(MARKER)));
-            collection.alter(last);
+            finish(collection);
             return result;
         }
     }
 
+    /** Omits strict mode, which could reject the copy, and expiry, which would change it before the comparison. */
     private CollectionInfo create(GrapeClient client, String name, String identity) {
         CollectionSchema schema = source.description().schema();
         ObjectNode metadata = schema.metadata().deepCopy();
         metadata.putObject(MARKER).put("source", identity).put("run", UUID.randomUUID().toString());
-        return client.createNewCollection(name, schema.metadata(metadata));
+        ObjectNode options = schema.options().deepCopy();
+        options.remove(StrictMode.OPTION);
+        return client.createNewCollection(name, schema.metadata(metadata).options(options).withoutExpiry());
+    }
+
+    /** Applies what {@link #create} omitted and removes the marker, in one step. */
+    private void finish(CollectionClient collection) {
+        CollectionSchema schema = source.description().schema();
+        List<SchemaChange> changes = new ArrayList<>();
+        if (schema.options().get(StrictMode.OPTION) instanceof ObjectNode strict) {
+            changes.add(new SchemaChange.SetOptions(new StrictMode(strict).toOptions()));
+        }
+        if (schema.expiryField() != null) {
+            changes.add(new SchemaChange.SetExpiry(schema.expiryField()));
+        }
+        changes.add(new SchemaChange.SetMetadata(Trees.object().putNull(MARKER)));
+        collection.alter(changes);
     }
 
     private IngestSettings settings(UUID run) throws IOException {

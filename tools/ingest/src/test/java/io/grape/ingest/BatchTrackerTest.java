@@ -108,6 +108,8 @@ class BatchTrackerTest {
         assertThat(FileIngest.mayBeCommitted(ErrorCode.MEMORY_LIMIT)).isTrue();
         assertThat(FileIngest.mayBeCommitted(ErrorCode.STORAGE_FULL)).isTrue();
         assertThat(FileIngest.mayBeCommitted(ErrorCode.FORBIDDEN)).isTrue();
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.RATE_LIMITED)).isTrue();
+        assertThat(FileIngest.mayBeCommitted(ErrorCode.STRICT_MODE_VIOLATION)).isTrue();
     }
 
     @Test

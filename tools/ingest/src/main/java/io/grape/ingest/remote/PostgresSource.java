@@ -99,7 +99,7 @@ public final class PostgresSource implements RemoteSource {
         }
         long rows = table.estimatedRows() > 0 ? table.estimatedRows() : session.number("SELECT count(*) FROM " + table.sql());
         String identity = session.location() + " " + table.sql() + " " + mapping.describe() + " " + metric;
-        var description = new RemoteCollection.Description(identity, schema, List.of(), List.of(), List.of(), rows, notes);
+        var description = new RemoteCollection.Description(identity, schema, List.of(), List.of(), rows, notes);
         return new PostgresTable(session, table.sql(), mapping, description);
     }
 

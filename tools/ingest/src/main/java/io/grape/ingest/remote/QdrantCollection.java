@@ -32,9 +32,10 @@ import tools.jackson.databind.node.ObjectNode;
  * @param path its REST path
  * @param description its definition
  * @param maxLimit maximum points per request, which strict mode can lower
+ * @param maxSample maximum points in a sample, which a read rate limit can lower further
  */
 record QdrantCollection(
-        QdrantRest rest, @Nullable QdrantGrpc grpc, String name, String path, RemoteCollection.Description description, int maxLimit)
+        QdrantRest rest, @Nullable QdrantGrpc grpc, String name, String path, RemoteCollection.Description description, int maxLimit, int maxSample)
         implements RemoteCollection {
     private static final int IDS_PER_RETRIEVE = 8;
 
@@ -64,7 +65,7 @@ record QdrantCollection(
     /** Always uses REST, so that the comparison does not depend on the decoder or the port that the copy used. */
     @Override
     public void sample(int count, Consumer<RemotePoint> action) {
-        ObjectNode request = request(null, false).put("limit", Math.min(count, maxLimit));
+        ObjectNode request = request(null, false).put("limit", Math.min(count, maxSample));
         Input found;
         try {
             found = rest.post(path + "/points/query", request.deepCopy().set("query", Trees.object().put("sample", "random")));

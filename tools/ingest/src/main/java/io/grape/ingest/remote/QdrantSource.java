@@ -9,6 +9,8 @@ import io.grape.model.json.Trees;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.MalformedURLException;
 import java.net.URI;
@@ -16,9 +18,9 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A Qdrant-compatible server. Definitions are read over REST, and points over gRPC where possible. Not thread-safe. */
@@ -28,8 +30,6 @@ public final class QdrantSource implements RemoteSource {
 
     /** Smaller collections are not worth probing a port that may be blocked. */
     private static final int MIN_POINTS_TO_PROBE = 10_000;
-
-    private static final String STRICT_MODE = "strict_mode_config";
 
     private final URI url;
     private final String apiKey;
@@ -69,7 +69,6 @@ public final class QdrantSource implements RemoteSource {
     public RemoteCollection open(String name) {
         String path = "/collections/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
         Input info = rest.get(path);
-        JsonNode strict = info.node().path("config").path(STRICT_MODE);
         CollectionSchema schema = schema(info);
         long points = info.get("points_count").or(0L, Input::integer);
         List<String> notes = new ArrayList<>();
@@ -77,15 +76,15 @@ public final class QdrantSource implements RemoteSource {
         var description = new RemoteCollection.Description(
                 rest.base() + path,
                 schema,
-                strict.isObject() ? SchemaCodec.decodeUpdate(Trees.object(STRICT_MODE, strict)) : List.of(),
                 rest.get(path + "/aliases").get("aliases").list(in -> in.get("alias_name").string()),
                 schema.sharding() == Sharding.BY_KEY ? shardKeys(path) : List.of(),
                 points,
                 notes);
-        JsonNode limit = strict.path("max_query_limit");
-        boolean isLimited = strict.path("enabled").asBoolean(false) && limit.isInt();
-        int maxLimit = isLimited ? Math.clamp(limit.intValue(), 1, PageSize.MAX) : PageSize.MAX;
-        return new QdrantCollection(rest, usable, name, path, description, maxLimit);
+        StrictMode strict = Objects.requireNonNullElse(StrictMode.of(schema), StrictMode.enabled(false));
+        int maxLimit = Math.clamp(strict.limit(StrictMode.Limit.MAX_QUERY_LIMIT), 1, PageSize.MAX);
+        // Each retrieved id costs a token, and the application may still be reading.
+        int maxSample = Math.clamp(strict.limit(StrictMode.Limit.READ_RATE_LIMIT) / 2, 1, maxLimit);
+        return new QdrantCollection(rest, usable, name, path, description, maxLimit, maxSample);
     }
 
     /** Rearranges collection info into the request that creates the collection. */
@@ -93,7 +92,7 @@ public final class QdrantSource implements RemoteSource {
         ObjectNode body = Trees.object();
         body.setAll(info.get("config").payload());
         body.setAll(info.get("config").get("params").payload());
-        body.remove(List.of("params", STRICT_MODE));
+        body.remove("params");
         ObjectNode indexes = body.putObject("payload_schema");
         info.get("payload_schema")
                 .members(index -> index.get(index.has("params") ? "params" : "data_type").node())
@@ -129,6 +128,10 @@ public final class QdrantSource implements RemoteSource {
                 }
                 problem = "port " + port + " reports a different number of points";
             } catch (StatusRuntimeException | MalformedURLException | IllegalArgumentException failure) {
+                // A rate limit shows that the port works.
+                if (grpcPort > 0 && Status.fromThrowable(failure).getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+                    return grpc;
+                }
                 problem = "gRPC failed on port " + port + " (" + failure.getMessage() + ")";
             }
         }

@@ -2,7 +2,6 @@ package io.grape.ingest.remote;
 
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionSchema;
-import io.grape.model.schema.SchemaChange;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -13,7 +12,6 @@ public interface RemoteCollection {
      *
      * @param identity the location and the options that determine the points, without credentials
      * @param schema schema of the copy
-     * @param restrictions settings that could reject the copying, and are therefore applied after it
      * @param aliases other names of the collection
      * @param shardKeys all shard keys, including those without points
      * @param estimatedPoints used only to show progress
@@ -22,7 +20,6 @@ public interface RemoteCollection {
     record Description(
             String identity,
             CollectionSchema schema,
-            List<SchemaChange> restrictions,
             List<String> aliases,
             List<ShardKey> shardKeys,
             long estimatedPoints,
