@@ -20,14 +20,11 @@ public record Principal(String name, Role role, List<String> collections) {
     /** Stands for a caller without a valid key or an open session. No key can have its name. */
     public static final Principal UNKNOWN = new Principal("(unknown)", Role.READ, List.of());
 
-    /** Starts the name of a collection that a restore is loading. */
-    public static final String STAGING_PREFIX = "_restoring-";
+    /** With a collection's name appended, names the copy that a scoped key loads to recover it. */
+    public static final String SCOPED_STAGING_PREFIX = "_restoring-@";
 
-    /** Starts the name of a collection that a restore has replaced, and is about to drop. */
-    public static final String REPLACED_PREFIX = "_replaced-";
-
-    /** In a name with one of these prefixes, precedes the name of the collection that is being restored. */
-    public static final char TARGET_SEPARATOR = '@';
+    /** With a collection's name appended, names its previous contents at the end of such a recovery. */
+    public static final String SCOPED_REPLACED_PREFIX = "_replaced-@";
 
     /** Copies the scope. */
     public Principal {
@@ -45,11 +42,23 @@ public record Principal(String name, Role role, List<String> collections) {
         return !collections.contains("*");
     }
 
-    /** Returns whether the scope includes a name. The temporary collections of a restore count as its target. */
+    /**
+     * Returns whether the scope includes a name. An administrator of a collection also has its two temporary names,
+     * without which a recovery would have to delete the collection before loading the new one.
+     */
     @HotPath
     public boolean mayAccess(String collection) {
-        boolean isTemporary = collection.startsWith(STAGING_PREFIX) || collection.startsWith(REPLACED_PREFIX);
-        int start = isTemporary ? collection.indexOf(TARGET_SEPARATOR) + 1 : 0;
+        return matches("", collection)
+                || (role == Role.ADMIN
+                        && (matches(SCOPED_STAGING_PREFIX, collection) || matches(SCOPED_REPLACED_PREFIX, collection)));
+    }
+
+    @HotPath
+    private boolean matches(String prefix, String collection) {
+        if (!collection.startsWith(prefix)) {
+            return false;
+        }
+        int start = prefix.length();
         for (int i = 0; i < collections.size(); i++) {
             String pattern = collections.get(i);
             if (pattern.endsWith("*")

@@ -7,10 +7,19 @@ import org.junit.jupiter.api.Test;
 
 class PrincipalTest {
     @Test
-    void temporaryCollectionsOfARestoreCountAsItsTarget() {
-        Principal shop = new Principal("shop", Role.ADMIN, List.of("films", "shop-*", "_*"));
-        assertThat(List.of("_restoring-0a@films", "_replaced-0a-7@shop-1")).allMatch(shop::mayAccess);
-        assertThat(List.of("a@films", "_restoring-0a@films2", "_restoring-0a@other@films", "_replaced-0a-7@"))
+    void onlyAnAdministratorHasTheTwoTemporaryNamesOfACollection() {
+        Principal shop = new Principal("shop", Role.ADMIN, List.of("films", "shop-*"));
+        assertThat(List.of("_restoring-@films", "_replaced-@films", "_replaced-@shop-1"))
+                .allMatch(shop::mayAccess)
+                .noneMatch(new Principal("writer", Role.WRITE, shop.collections())::mayAccess);
+        assertThat(List.of(
+                        "a@films",
+                        "_restoring-0a@films",
+                        "_replaced-0a-7@films",
+                        "_restoring-@films2",
+                        "_restoring-@other@films",
+                        "_restoring-@_replaced-@films",
+                        "_replaced-@"))
                 .noneMatch(shop::mayAccess);
     }
 

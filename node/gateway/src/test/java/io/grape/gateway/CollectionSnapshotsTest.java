@@ -140,6 +140,21 @@ class CollectionSnapshotsTest {
     }
 
     @Test
+    void collectionBeyondItsStrictLimitsIsRecoveredWithThemAndWithItsExpiry() {
+        create("snap-h", 1);
+        send(200, "PUT", "snap-h/points", "{'points':[{'id':2,'vector':[2]},{'id':3,'vector':[3]}]}");
+        send(200, "PATCH", "snap-h", "{'expiry_field':'until'}");
+        send(200, "PATCH", "snap-h", """
+                {'strict_mode_config':{'enabled':true,'max_points_count':1,'upsert_max_batchsize':1,'read_rate_limit':1,
+                'write_rate_limit':1,'search_allow_exact':false,'max_payload_index_count':0}}""");
+        recover(200, "snap-i", "snap-h", snapshot("snap-h"));
+
+        assertThat(points("snap-i").size()).isEqualTo(3);
+        assertThat(send(200, "GET", "snap-i", "").toString()).contains("\"expiry_field\":\"until\"");
+        send(400, "PUT", "snap-i/points", "{'points':[{'id':4,'vector':[4]}]}");
+    }
+
+    @Test
     void failedRecoveryChangesNothingAndLeavesNoFile() {
         create("snap-f", 1);
         create("snap-g", 2);
@@ -158,7 +173,7 @@ class CollectionSnapshotsTest {
         recover(400, "snap-g", "snap-f", "absent.snapshot");
 
         assertThat(points("snap-g")).isEqualTo(before);
-        assertThat(send(200, "GET", "", "").toString()).doesNotContain("@snap-g");
+        assertThat(send(200, "GET", "", "").toString()).doesNotContain("_restoring-");
         assertThat(directory.resolve("snap-g")).doesNotExist();
         assertThat(directory.resolve(".tmp")).isEmptyDirectory();
     }

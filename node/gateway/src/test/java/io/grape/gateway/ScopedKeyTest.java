@@ -146,6 +146,8 @@ class ScopedKeyTest {
                 () -> tenant.updateAliases(AliasAction.create("mine-outward", "mine")),
                 () -> tenant.updateAliases(AliasAction.rename("mine-outward", "mine-now")),
                 () -> tenant.createCollection("mine-outward", 1, Metric.DOT),
+                () -> tenant.createCollection("_restoring-1@mine", 1, Metric.DOT),
+                () -> tenant.createCollection("_replaced-@theirs", 1, Metric.DOT),
                 () -> tenant.admin().drain(0),
                 tenant::status);
         assertThat(attempts)
@@ -171,6 +173,21 @@ class ScopedKeyTest {
         assertThat(List.of(recover("mine-copy", mine), recover("mine-copy", mine))).containsOnly(200);
         assertThat(tenant.on("mine-copy").count().points()).isEqualTo(1);
         tenant.dropCollection("mine-copy");
+    }
+
+    @Test
+    void repeatedRecoveryCompletesAnInterruptedSwitch() {
+        Path file = snapshot(cluster.scopedKey(), "mine");
+        // The target is absent in the first round, and exists in the second.
+        for (String alias : List.of("mine-first", "mine-second")) {
+            tenant.createCollection("_restoring-@mine-again", 1, Metric.DOT);
+            tenant.createCollection("_replaced-@mine-again", 1, Metric.DOT);
+            tenant.updateAliases(AliasAction.create(alias, "_replaced-@mine-again"));
+            assertThat(recover("mine-again", file)).isEqualTo(200);
+            assertThat(admin.listCollections()).noneMatch(info -> info.name().startsWith("_"));
+        }
+        assertThat(tenant.collection("mine-again").aliases()).containsExactlyInAnyOrder("mine-first", "mine-second");
+        tenant.dropCollection("mine-again");
     }
 
     private static Path snapshot(String key, String collection) {

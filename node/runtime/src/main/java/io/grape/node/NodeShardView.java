@@ -15,6 +15,7 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.planner.Plan;
 import io.grape.shards.rebalance.ShardRebalancePlan;
 import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.digest.ShardContents;
 import io.grape.store.group.HostedGroup;
@@ -58,6 +59,15 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     public boolean isVoter(int groupId) {
         HostedGroup group = groups.get(groupId);
         return group != null && group.status().isVoter() && group.status().isParticipating();
+    }
+
+    @Override
+    public List<Integer> learnersOf(int groupId) {
+        GroupReplicas group = cluster.replicas().group(groupId);
+        // A replica that is being removed may be a learner too.
+        return group == null
+                ? List.of()
+                : group.learners().stream().filter(group.desiredVoters()::contains).toList();
     }
 
     @Override

@@ -38,6 +38,11 @@ public interface ShardView {
         return false;
     }
 
+    /** Returns the nodes that are receiving a new replica of a data group. */
+    default List<Integer> learnersOf(int groupId) {
+        return List.of();
+    }
+
     /** A node's role in a group. */
     enum ReplicaRole {
         /** The node is the group's leader. */

@@ -114,9 +114,10 @@ public final class CollectionSnapshot {
      *
      * @param runner distinguishes callers that may restore the same name at once; a restore removes the partial
      *     collection that an interrupted one of the same runner left
+     * @param isScoped whether the client's key is limited to some collections; all such callers count as one runner
      */
-    public void restore(GrapeClient client, String name, String runner) {
-        new Restorer(client, this::rows, runner, true, BackupListener.NONE, Retries.DEFAULT)
+    public void restore(GrapeClient client, String name, String runner, boolean isScoped) {
+        new Restorer(client, this::rows, runner, isScoped, true, BackupListener.NONE, Retries.DEFAULT)
                 .restore(List.of(new Manifest.Entry(source().name(name).aliases(List.of()), contents.ranges())));
     }
 

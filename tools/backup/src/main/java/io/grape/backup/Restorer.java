@@ -1,8 +1,7 @@
 package io.grape.backup;
 
-import static io.grape.codecs.Principal.REPLACED_PREFIX;
-import static io.grape.codecs.Principal.STAGING_PREFIX;
-import static io.grape.codecs.Principal.TARGET_SEPARATOR;
+import static io.grape.codecs.Principal.SCOPED_REPLACED_PREFIX;
+import static io.grape.codecs.Principal.SCOPED_STAGING_PREFIX;
 
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.EncodedRow;
@@ -28,7 +27,8 @@ import java.util.function.Function;
  * so it is repeated if its outcome is unknown. Not thread-safe.
  */
 final class Restorer {
-    private static final int MAX_APPENDED_CHARS = Names.MAX_COLLECTION_CHARS - 40;
+    private static final String STAGING_PREFIX = "_restoring-";
+    private static final String REPLACED_PREFIX = "_replaced-";
 
     /** One chunk is read while another is written. More would only queue in the leaders. */
     private static final int CONCURRENT_CHUNKS = 2;
@@ -36,6 +36,7 @@ final class Restorer {
     private final GrapeClient client;
     private final Function<Manifest.Range, List<EncodedRow>> source;
     private final String runner;
+    private final boolean isScoped;
     private final boolean mayOverwrite;
     private final BackupListener listener;
     private final Retries retries;
@@ -47,27 +48,32 @@ final class Restorer {
             boolean mayOverwrite,
             BackupListener listener,
             Retries retries) {
-        this(client, repository::read, "", mayOverwrite, listener, retries);
+        this(client, repository::read, "", false, mayOverwrite, listener, retries);
     }
 
-    /** @param runner restores with different runners do not drop each other's staging collections */
+    /**
+     * @param runner unscoped restores with different runners do not drop each other's staging collections
+     * @param isScoped whether to use the only two temporary names that a scoped key has
+     */
     Restorer(
             GrapeClient client,
             Function<Manifest.Range, List<EncodedRow>> source,
             String runner,
+            boolean isScoped,
             boolean mayOverwrite,
             BackupListener listener,
             Retries retries) {
         this.client = client;
         this.source = source;
         this.runner = runner;
+        this.isScoped = isScoped;
         this.mayOverwrite = mayOverwrite;
         this.listener = listener;
         this.retries = retries;
     }
 
     static boolean isStagingName(String name) {
-        return name.matches(STAGING_PREFIX + "[0-9a-f]{16}(?s:" + TARGET_SEPARATOR + ".+)?");
+        return name.matches(STAGING_PREFIX + "[0-9a-f]{16}") || name.startsWith(SCOPED_STAGING_PREFIX);
     }
 
     /**
@@ -87,6 +93,9 @@ final class Restorer {
             for (int i = 0; i < entries.size(); i++) {
                 checkCount(entries.get(i), staged.get(i));
                 restoreExpiry(entries.get(i), staged.get(i));
+                if (isScoped) {
+                    freeReplacedName(entries.get(i).definition().name());
+                }
             }
             checkNames(entries);
         } catch (RuntimeException failure) {
@@ -108,7 +117,7 @@ final class Restorer {
     /** The name is predictable, so that a repeated restore removes what an interrupted one left. */
     private CollectionInfo createStaging(Manifest.Entry entry) {
         String target = entry.definition().name();
-        String name = temporaryName(STAGING_PREFIX + hash(runner + target), target);
+        String name = isScoped ? SCOPED_STAGING_PREFIX + target : STAGING_PREFIX + hash(runner + target);
         client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
         return client.createNewCollection(name, entry.definition().schema().withoutExpiry());
     }
@@ -139,13 +148,6 @@ final class Restorer {
 
     private static String hash(String name) {
         return "%016x".formatted(Names.hash(name));
-    }
-
-    /** Appends the target's name if it fits, so that a key that is limited to the target may use the collection. */
-    private static String temporaryName(String stem, String target) {
-        return target.codePointCount(0, target.length()) <= MAX_APPENDED_CHARS
-                ? stem + TARGET_SEPARATOR + target
-                : stem;
     }
 
     private void checkNames(List<Manifest.Entry> entries) {
@@ -221,21 +223,40 @@ final class Restorer {
             Set<String> aliases = new TreeSet<>(entries.get(i).definition().aliases());
             for (CollectionInfo old : existing) {
                 // A collection with the prefix was renamed by an earlier restore that was interrupted.
-                if (old.name().equals(name) || (old.name().startsWith(prefix) && !restoredNames.contains(old.name()))) {
-                    replaced.add(retries.get(() -> client.on(old).rename(temporaryName(prefix + old.id(), name))));
+                boolean isLeftover = old.name().startsWith(prefix) || old.name().equals(SCOPED_REPLACED_PREFIX + name);
+                if (old.name().equals(name) || (isLeftover && !restoredNames.contains(old.name()))) {
+                    String aside = isScoped ? SCOPED_REPLACED_PREFIX + name : prefix + old.id();
+                    replaced.add(retries.get(() -> client.on(old).rename(aside)));
                     old.aliases().stream()
                             .filter(alias -> !restoredNames.contains(alias))
                             .forEach(aliases::add);
                 }
             }
             takeName(staged.get(i), name, existing);
-            if (!aliases.isEmpty()) {
-                retries.run(() -> client.updateAliases(aliases.stream()
-                        .map(alias -> AliasAction.create(alias, name))
-                        .toList()));
-            }
+            moveAliases(List.copyOf(aliases), name);
         }
         replaced.forEach(old -> retries.run(() -> dropIfPresent(old)));
+    }
+
+    /** Completes an interrupted switch whose old collection has the one name to which the target could move. */
+    private void freeReplacedName(String target) {
+        String name = SCOPED_REPLACED_PREFIX + target;
+        // An alias with that name must not get its collection dropped.
+        CollectionInfo leftover = retries.get(() -> client.findCollection(name))
+                .filter(found -> found.name().equals(name))
+                .orElse(null);
+        if (leftover != null && retries.get(() -> client.findCollection(target)).isPresent()) {
+            moveAliases(leftover.aliases(), target);
+            retries.run(() -> dropIfPresent(leftover));
+        }
+    }
+
+    private void moveAliases(List<String> aliases, String target) {
+        if (!aliases.isEmpty()) {
+            retries.run(() -> client.updateAliases(aliases.stream()
+                    .map(alias -> AliasAction.create(alias, target))
+                    .toList()));
+        }
     }
 
     /** If the restored collection cannot take the name, returns it to the collection that had it. */

@@ -13,6 +13,7 @@ import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.Sharding;
+import io.grape.model.schema.StrictMode;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.Health;
@@ -21,7 +22,9 @@ import io.grape.shards.health.ShardView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
@@ -95,10 +98,22 @@ public final class ClusterDescription {
         ObjectNode tree = Trees.object().put("peer_id", nodeId).put("shard_count", parts.size());
         ArrayNode local = tree.putArray("local_shards");
         ArrayNode remote = tree.putArray("remote_shards");
+        ArrayNode transfers = tree.putArray("shard_transfers");
         for (int id = 0; id < parts.size(); id++) {
             Part part = parts.get(id);
             ShardKey key = part.key();
-            for (int member : members(table, part.groupId())) {
+            List<Integer> members = members(table, part.groupId());
+            List<Integer> learners = view.learnersOf(part.groupId());
+            for (int learner : learners) {
+                transfers.addObject()
+                        .put("shard_id", id)
+                        .put("from", sender(part.groupId(), members))
+                        .put("to", learner)
+                        .put("sync", true);
+            }
+            SortedSet<Integer> hosts = new TreeSet<>(members);
+            hosts.addAll(learners);
+            for (int member : hosts) {
                 ObjectNode replica = Trees.object().put("shard_id", id);
                 if (key != null) {
                     replica.set("shard_key", ShardKeyCodec.encodeKey(key));
@@ -108,17 +123,16 @@ public final class ClusterDescription {
                 } else {
                     remote.add(replica.put("peer_id", member));
                 }
-                replica.put("state", state(health.ofReplica(part.groupId(), member)));
+                replica.put("state", state(health.ofReplica(part.groupId(), member), learners.contains(member)));
             }
         }
-        tree.putArray("shard_transfers");
         return tree;
     }
 
     private List<Part> parts(CollectionClient collection, ShardTable table) {
         CollectionInfo info = collection.describe();
         List<Part> parts = new ArrayList<>();
-        if (info.schema().sharding() == Sharding.BY_KEY) {
+        if (info.schema().sharding() == Sharding.BY_KEY && !limitsReads(info)) {
             List<ShardKey> keys = collection.shardKeys();
             if (keys.size() <= MAX_LISTED_KEYS) {
                 for (ShardKey key : keys) {
@@ -135,6 +149,18 @@ public final class ClusterDescription {
             }
         }
         return parts;
+    }
+
+    /** Counting the keys would take the application's tokens, and always fail if there are more keys than tokens. */
+    private static boolean limitsReads(CollectionInfo info) {
+        StrictMode strict = StrictMode.of(info.schema());
+        return strict != null && strict.limit(StrictMode.Limit.READ_RATE_LIMIT) != StrictMode.UNLIMITED;
+    }
+
+    /** The leader sends a new replica its data. Qdrant's format needs a sender even if this node knows no leader. */
+    private int sender(int groupId, List<Integer> members) {
+        int leader = view.leaderOf(groupId);
+        return leader == ShardGroup.NO_LEADER ? members.getFirst() : leader;
     }
 
     private static long count(CollectionClient collection, ShardKey key) {
@@ -156,12 +182,12 @@ public final class ClusterDescription {
                 .toList();
     }
 
-    private static String state(List<Problem> problems) {
+    private static String state(List<Problem> problems, boolean isLearner) {
         List<Problem.Kind> kinds = problems.stream().map(Problem::kind).toList();
         if (kinds.stream().anyMatch(ClusterDescription::isStopped)) {
             return "Dead";
         }
-        return kinds.contains(Problem.Kind.NO_VOTE) ? "Partial" : "Active";
+        return isLearner || kinds.contains(Problem.Kind.NO_VOTE) ? "Partial" : "Active";
     }
 
     private static boolean isStopped(Problem.Kind kind) {

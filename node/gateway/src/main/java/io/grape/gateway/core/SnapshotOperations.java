@@ -187,7 +187,7 @@ public final class SnapshotOperations {
             requireScope(snapshot.source().name());
             client.findCollection(collection)
                     .ifPresent(existing -> checkReplaceable(existing, snapshot.source().schema(), options));
-            snapshot.restore(client, collection, "node " + backend.host().nodeId());
+            snapshot.restore(client, collection, "node " + backend.host().nodeId(), caller.isScoped());
         }
     }
 
