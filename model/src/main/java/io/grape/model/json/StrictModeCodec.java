@@ -20,10 +20,9 @@ public final class StrictModeCodec {
             Checks.finite(oversampling.toString(), oversampling.float32());
             config.put("search_max_oversampling", oversampling.float32());
         }
-        Input memory = in.get("max_resident_memory_percent");
+        Input memory = in.get(StrictMode.Limit.MAX_RESIDENT_MEMORY_PERCENT.member());
         if (memory.isPresent()) {
             Checks.range(memory.toString(), unsigned(memory), 1, 100);
-            config.put("max_resident_memory_percent", memory.integer());
         }
         copyVectorLimits(in, "multivector_config", "max_vectors", config);
         copyVectorLimits(in, "sparse_config", "max_length", config);

@@ -46,6 +46,8 @@ public record StrictMode(ObjectNode config) {
         MAX_COLLECTION_VECTOR_SIZE_BYTES(0),
         /** Bytes of stored payloads at which all writes that add data stop. */
         MAX_COLLECTION_PAYLOAD_SIZE_BYTES(0),
+        /** Percentage of the machine's memory, used by the leader's process, at which all writes that add data stop. */
+        MAX_RESIDENT_MEMORY_PERCENT(1),
         /** Payload indexes, not counting the automatic ones. */
         MAX_PAYLOAD_INDEX_COUNT(0),
         /** Tokens per minute that reads may use in each replica. */

@@ -48,6 +48,7 @@ public final class StrictWrites {
 
     private final HostedGroups groups;
     private final LongFunction<Principal> callers;
+    private final ResidentMemory memory = ResidentMemory.ofProcess();
     /** The arrival of the last write under strict mode, which is the clock of the admission thread. */
     private volatile long lastWriteNs;
 
@@ -87,7 +88,7 @@ public final class StrictWrites {
         if (operations.stream().anyMatch(operation -> !Updates.points(operation).isEmpty())) {
             checkAllQuotas(collection, limits.rules().mode());
         } else if (operations.stream().anyMatch(StrictWrites::addsPayload)) {
-            checkQuota(collection, limits.rules().mode(), Limit.MAX_COLLECTION_PAYLOAD_SIZE_BYTES);
+            checkPayloadQuotas(collection, limits.rules().mode());
         }
         if (limits.writes().isLimited()) {
             long listed = operations.stream()
@@ -155,7 +156,12 @@ public final class StrictWrites {
     private void checkAllQuotas(Collection collection, StrictMode mode) {
         checkQuota(collection, mode, Limit.MAX_POINTS_COUNT);
         checkQuota(collection, mode, Limit.MAX_COLLECTION_VECTOR_SIZE_BYTES);
+        checkPayloadQuotas(collection, mode);
+    }
+
+    private void checkPayloadQuotas(Collection collection, StrictMode mode) {
         checkQuota(collection, mode, Limit.MAX_COLLECTION_PAYLOAD_SIZE_BYTES);
+        memory.check(mode, lastWriteNs);
     }
 
     private void checkQuota(Collection collection, StrictMode mode, Limit quota) {
