@@ -113,6 +113,11 @@ public final class RequestView {
         return length;
     }
 
+    /** Returns the version of the SBE schema with which the client encoded this request. */
+    public int schemaVersion() {
+        return version;
+    }
+
     /** Returns whether this request has the field. */
     @HotPath
     public boolean has(RequestField field) {
