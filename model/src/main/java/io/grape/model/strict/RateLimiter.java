@@ -2,6 +2,7 @@ package io.grape.model.strict;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
 import io.grape.model.schema.StrictMode;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,9 +45,7 @@ public final class RateLimiter {
         if (!isLimited() || tokens == 0) {
             return;
         }
-        if (tokens > tokensPerMinute) {
-            throw exceeded(tokens, "; send smaller requests, or raise the limit");
-        }
+        checkCapacity(tokens);
         long costNs = (long) ((double) tokens / (double) tokensPerMinute * (double) MINUTE_NS);
         while (true) {
             long previousNs = fullAtNs.get();
@@ -60,6 +59,12 @@ public final class RateLimiter {
         }
     }
 
+    void checkCapacity(long tokens) {
+        if (tokens > tokensPerMinute) {
+            throw exceeded(tokens, "; send smaller requests, or raise the limit");
+        }
+    }
+
     /** Returns the seconds to wait after a {@code RATE_LIMITED} error, or nothing if the request can never pass. */
     public static OptionalInt retryAfterSeconds(GrapeException error) {
         Matcher matcher = RETRY_AFTER.matcher(String.valueOf(error.getMessage()));
@@ -67,7 +72,7 @@ public final class RateLimiter {
     }
 
     private GrapeException exceeded(long tokens, String remedy) {
-        return new GrapeException(
+        return new ModelException(
                 ErrorCode.RATE_LIMITED,
                 (limit == StrictMode.Limit.READ_RATE_LIMIT ? "Read" : "Write")
                         + " rate limit exceeded: the request costs " + tokens + ", and the collection's "

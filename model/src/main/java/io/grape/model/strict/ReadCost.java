@@ -2,6 +2,7 @@ package io.grape.model.strict;
 
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
+import io.grape.model.filter.Filter;
 import io.grape.model.query.Query;
 import io.grape.model.stage.Stage;
 import java.util.Map;
@@ -32,7 +33,9 @@ public final class ReadCost {
                     : 0;
         }
         long vectors = query.inputs().stream().mapToLong(ReadCost::ofVector).sum();
-        return Math.max(1, vectors) + StrictRules.conditions(stage.request().filter());
+        Filter corpus = stage.request().idfCorpus();
+        long corpusConditions = corpus == null ? 0 : StrictRules.conditions(corpus);
+        return Math.max(1, vectors) + corpusConditions + StrictRules.conditions(stage.request().filter());
     }
 
     private static long ofVector(VectorInput vector) {

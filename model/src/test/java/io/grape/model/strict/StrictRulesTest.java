@@ -98,6 +98,7 @@ class StrictRulesTest {
         QueryRequest search = QueryCodec.decode(json("{query:[[1],[2],[3]],filter:{must:{has_id:[1,2]}}}"));
         List<PointId> ids = PointId.list(1, 2);
         assertThat(ReadCost.of(Stage.Points.of(search))).isEqualTo(4);
+        assertThat(ReadCost.of(Stage.Points.of(search.idfCorpus(search.filter())))).isEqualTo(5);
         assertThat(ReadCost.of(Stage.Points.among(ids, search))).isZero();
         assertThat(ReadCost.of(Stage.Points.among(ids, QueryCodec.decode(json("{}"))))).isEqualTo(2);
         assertThat(ReadCost.of(new Stage.Count(search.filter()))).isEqualTo(2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.BatchIngestor;
 import io.grape.client.ClientConfig;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
@@ -14,15 +15,20 @@ import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.StrictMode.Limit;
+import io.grape.model.schema.StrictMode;
+import io.grape.model.update.Update;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
+import io.grape.shards.ShardTable;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.testing.TestPayloads;
 import java.nio.file.Path;
@@ -102,6 +108,45 @@ class MultipleGroupsTest {
             assertThat(client.createCollection("points", 2, Metric.DOT).points())
                     .isZero();
         }
+    }
+
+    @Test
+    void strictModeLimitsWritesThatSpanGroups() {
+        try (GrapeNode _ = launch(3);
+                GrapeClient client = connect()) {
+            CollectionInfo info = client.createCollection("points", 1, Metric.DOT);
+            CollectionClient points = client.on("points");
+            List<Point> first = pointsOfGroup(client, info, 1, 61);
+            Update second = Update.upsert(pointsOfGroup(client, info, 2, 1));
+            points.setStrictMode(StrictMode.enabled(true).limit(Limit.WRITE_RATE_LIMIT, 60));
+            assertThatThrownBy(() -> points.update(second, Update.upsert(first))).hasMessageContaining("costs 61");
+            assertThat(points.count().points()).isZero();
+
+            points.upsert(first.subList(0, 60));
+            assertThatThrownBy(() -> points.upsert(first.subList(0, 60))).hasMessageContaining("retry after");
+            // The second group applies its part, so the first waits for a token.
+            assertThat(points.update(second, Update.upsert(first.getLast())).changed()).isEqualTo(2);
+
+            // The view has cached the lower limit.
+            client.on(info).setStrictMode(StrictMode.enabled(true).limit(Limit.WRITE_RATE_LIMIT, 1000));
+            points.update(second, Update.upsert(first));
+
+            List<Point> third = pointsOfGroup(client, info, 3, 2);
+            points.setStrictMode(StrictMode.enabled(true)
+                    .limit(Limit.MAX_POINTS_COUNT, 63)
+                    .limit(Limit.MAX_RESIDENT_MEMORY_PERCENT, 100));
+            points.upsert(third.getFirst());
+            assertThatThrownBy(() -> points.upsert(third.getLast())).hasMessageContaining("an estimated 63");
+        }
+    }
+
+    private static List<Point> pointsOfGroup(GrapeClient client, CollectionInfo info, int group, int count) {
+        ShardTable table = client.shards().table();
+        return LongStream.range(0, 10_000)
+                .filter(id -> table.groupOf(table.shardOf(info.id(), 0, id)) == group)
+                .limit(count)
+                .mapToObj(id -> Point.of(id, new float[] {1}))
+                .toList();
     }
 
     private static void assertAllPoints(GrapeClient client, Consistency consistency) {

@@ -40,6 +40,7 @@ public final class CollectionBinding {
             ErrorCode.DIMENSION_MISMATCH,
             ErrorCode.BAD_REQUEST,
             ErrorCode.FILTER_TOO_WIDE,
+            ErrorCode.RATE_LIMITED,
             ErrorCode.STRICT_MODE_VIOLATION);
 
     private final CatalogClient catalog;

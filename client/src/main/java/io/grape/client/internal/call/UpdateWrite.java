@@ -15,6 +15,8 @@ import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.json.BatchHeap;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.strict.SourceRequest;
+import io.grape.model.strict.StrictRules;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
@@ -95,7 +97,17 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
                             + " one point nor one shard key; nothing was written, so keep these points under one"
                             + " shard key or omit the atomic option");
         }
-        return inParts(splitter);
+        List<Part> parts = inParts(splitter);
+        checkWriteRate(parts);
+        return parts;
+    }
+
+    /** A leader would always reject a part that exceeds its bucket, but only after other parts were applied. */
+    private void checkWriteRate(List<Part> parts) {
+        StrictRules strict = StrictRules.of(collection.schema(), SourceRequest.NONE);
+        if (strict != null) {
+            parts.forEach(part -> strict.checkFitsWriteRate(part.contents().operations()));
+        }
     }
 
     /** Returns whether the points are certain to be in one group, and not only by the chance of their hashes. */
