@@ -40,7 +40,8 @@ final class InstallMaven {
         connection.setReadTimeout(TIMEOUT_MS);
         try (InputStream input = connection.getInputStream()) {
             byte[] archive = input.readAllBytes();
-            String actual = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-512").digest(archive));
+            String actual = HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-512").digest(archive));
             if (!actual.equals(expected)) {
                 throw new IOException("the download has the SHA-512 " + actual + ", but mvnw expects " + expected);
             }

@@ -99,7 +99,11 @@ public final class CollectionClient {
      */
     public CollectionClient withConsistency(Consistency level) {
         return with(new ReadOptions(
-                Objects.requireNonNull(level, "level"), options.node(), options.heapListener(), options.shardKeys(), options.source()));
+                Objects.requireNonNull(level, "level"),
+                options.node(),
+                options.heapListener(),
+                options.shardKeys(),
+                options.source()));
     }
 
     /**
@@ -109,7 +113,8 @@ public final class CollectionClient {
      * @param nodeId one of {@link GrapeClient#memberIds}
      */
     public CollectionClient onNode(int nodeId) {
-        return with(new ReadOptions(Consistency.LOCAL, nodeId, options.heapListener(), options.shardKeys(), options.source()));
+        return with(new ReadOptions(
+                Consistency.LOCAL, nodeId, options.heapListener(), options.shardKeys(), options.source()));
     }
 
     /** Returns a view of the points of one shard key; see {@link #withShardKeys}. */
@@ -126,7 +131,8 @@ public final class CollectionClient {
      */
     public CollectionClient withShardKeys(ShardKeySelector selector) {
         Objects.requireNonNull(selector, "selector");
-        return with(new ReadOptions(options.consistency(), options.node(), options.heapListener(), selector, options.source()));
+        return with(new ReadOptions(
+                options.consistency(), options.node(), options.heapListener(), selector, options.source()));
     }
 
     /**
@@ -161,7 +167,8 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withHeapListener(LongConsumer listener) {
-        return with(new ReadOptions(options.consistency(), options.node(), listener, options.shardKeys(), options.source()));
+        return with(new ReadOptions(
+                options.consistency(), options.node(), listener, options.shardKeys(), options.source()));
     }
 
     /**

@@ -177,7 +177,8 @@ class ValuesTest {
         assertThatThrownBy(() -> Filter.not(deep)).hasMessageContaining("depth is 65");
         assertThatThrownBy(() -> Filter.anyOf(Collections.nCopies(10_001, leaf)))
                 .hasMessageContaining("other than equalities in a filter is 10001");
-        assertThatThrownBy(() -> Filter.anyOf(Collections.nCopies(250_000, Filter.field("a").eq(1))))
+        assertThatThrownBy(() -> Filter.anyOf(
+                        Collections.nCopies(250_000, Filter.field("a").eq(1))))
                 .hasMessageContaining("conditions in a filter is 250001");
         assertThatThrownBy(() -> Filter.anyOf(Collections.nCopies(1000, leaf)))
                 .hasMessageContaining("values in a filter is 1001000");

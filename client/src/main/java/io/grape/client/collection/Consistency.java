@@ -54,7 +54,9 @@ public record Consistency(Kind kind, long minPosition, List<Position> positions)
         if (isNegative || (kind != Kind.AT_LEAST_POSITION && hasPosition)) {
             throw new IllegalArgumentException("positions must be non-negative and require AT_LEAST_POSITION: kind="
                     + kind + " minPosition=" + minPosition + " positions="
-                    + positions.stream().map(at -> at.groupId() + ":" + at.index()).toList());
+                    + positions.stream()
+                            .map(at -> at.groupId() + ":" + at.index())
+                            .toList());
         }
     }
 

@@ -58,7 +58,9 @@ class PostgresMigrateTest {
         url = "postgresql://reader:p%40ss@127.0.0.1:" + port + "/postgres";
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         control("initdb", "-o", "-U admin -A trust -E UTF8 --no-locale --no-sync");
-        Files.writeString(directory.resolve("data/pg_hba.conf"), "host all admin 127.0.0.1/32 trust\nhost all reader 127.0.0.1/32 scram-sha-256\n");
+        Files.writeString(
+                directory.resolve("data/pg_hba.conf"),
+                "host all admin 127.0.0.1/32 trust\nhost all reader 127.0.0.1/32 scram-sha-256\n");
         control("start", "-l", directory + "/postgres.log", "-o", "-F -h 127.0.0.1 -k '' -p " + port);
         sql("CREATE EXTENSION vector; CREATE USER reader PASSWORD 'p@ss'; GRANT pg_read_all_data TO reader");
         endpoint = ProcessCluster.shared(1).address(1);
@@ -84,7 +86,8 @@ class PostgresMigrateTest {
     }
 
     private static void sql(String statements) throws SQLException {
-        try (Connection connection = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=admin");
+        try (Connection connection =
+                        DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=admin");
                 Statement statement = connection.createStatement()) {
             statement.execute(statements);
         }
@@ -93,9 +96,12 @@ class PostgresMigrateTest {
     private String migrate(int exitCode, String... options) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
-        List<String> words = new ArrayList<>(List.of("migrate", url, "-e", endpoint, "--timeout=60", "--state=" + state));
+        List<String> words =
+                new ArrayList<>(List.of("migrate", url, "-e", endpoint, "--timeout=60", "--state=" + state));
         words.addAll(List.of(options));
-        assertThat(GrapeCli.run(writer, writer, words.toArray(String[]::new))).as("%s", output).isEqualTo(exitCode);
+        assertThat(GrapeCli.run(writer, writer, words.toArray(String[]::new)))
+                .as("%s", output)
+                .isEqualTo(exitCode);
         return output.toString();
     }
 
@@ -106,11 +112,14 @@ class PostgresMigrateTest {
                 throw new GrapeException(ErrorCode.IO_FAILURE, "interrupted");
             }
         });
-        assertThatThrownBy(() -> migrate.run(ClientConfig.of(endpoint), name)).hasMessageContainingAll("interrupted", "Progress is saved");
+        assertThatThrownBy(() -> migrate.run(ClientConfig.of(endpoint), name))
+                .hasMessageContainingAll("interrupted", "Progress is saved");
     }
 
     private static Hit get(String collection, String id) {
-        return client.on(collection).retrieve(RetrieveRequest.of(List.of(Import.pointId(id))).withVectors(VectorSelector.ALL)).getFirst();
+        return client.on(collection)
+                .retrieve(RetrieveRequest.of(List.of(Import.pointId(id))).withVectors(VectorSelector.ALL))
+                .getFirst();
     }
 
     @Test
@@ -126,13 +135,21 @@ class PostgresMigrateTest {
                 INSERT INTO shop."Items" (id) VALUES (-2)
                 """);
 
-        assertThat(migrate(ExitCode.OK, "--table=shop.Items", "--as=pg_items")).contains("euclidean for v", "dot for h", "2 sampled points match");
+        assertThat(migrate(ExitCode.OK, "--table=shop.Items", "--as=pg_items"))
+                .contains("euclidean for v", "dot for h", "2 sampled points match");
 
         Hit hit = get("pg_items", "1");
-        assertThat(hit.vectors()).isEqualTo(Map.of(
-                "v", Vector.dense(0.1f, 2), "h", Vector.dense(0.5f, -3), "s", Vector.sparse(new int[] {0, 8}, new float[] {1.5f, 2})));
+        assertThat(hit.vectors())
+                .isEqualTo(Map.of(
+                        "v",
+                        Vector.dense(0.1f, 2),
+                        "h",
+                        Vector.dense(0.5f, -3),
+                        "s",
+                        Vector.sparse(new int[] {0, 8}, new float[] {1.5f, 2})));
         assertThat(Payloads.value(hit.payload()))
-                .isEqualTo(Payloads.of(Map.of("what?", "é", "p", List.of(1, 2), "t", "2020-01-02T02:00:00+00:00", "a", 1.5)));
+                .isEqualTo(Payloads.of(
+                        Map.of("what?", "é", "p", List.of(1, 2), "t", "2020-01-02T02:00:00+00:00", "a", 1.5)));
         assertThat(get("pg_items", "-2").vectors()).isEmpty();
         assertThat(migrate(ExitCode.CONFIGURATION, "--table=absent")).contains("shop.Items");
     }
@@ -147,7 +164,9 @@ class PostgresMigrateTest {
             copyHalf(remote, "chunks");
         }
 
-        assertThat(migrate(ExitCode.OK, "--table=chunks")).contains("Resumed after", "both sides have 6,000 points").doesNotContain("Copied 6,000");
+        assertThat(migrate(ExitCode.OK, "--table=chunks"))
+                .contains("Resumed after", "both sides have 6,000 points")
+                .doesNotContain("Copied 6,000");
 
         assertThat(get("chunks", "(d2,5)").payload().get("n").asInt()).isEqualTo(5);
     }
@@ -162,7 +181,8 @@ class PostgresMigrateTest {
                 """);
 
         assertThat(migrate(ExitCode.CONFIGURATION, "--table=mixed")).contains("null or repeated in 1 rows");
-        assertThat(migrate(ExitCode.CHECK_FAILED, "--table=mixed", "--id-column=name")).contains("1 points were rejected");
+        assertThat(migrate(ExitCode.CHECK_FAILED, "--table=mixed", "--id-column=name"))
+                .contains("1 points were rejected");
         assertThat(migrate(ExitCode.FAULT, "--table=hidden")).contains("row-level security");
     }
 }

@@ -33,7 +33,8 @@ final class FilterLimits {
         Checks.range("number of conditions in a filter", conditions, 1, Filter.MAX_TOTAL_CONDITIONS);
         for (Filter filter : filters) {
             Checks.range("filter depth", depth, 1, Filter.MAX_DEPTH);
-            boolean isLogical = !(filter instanceof Filter.Nested) && !filter.children().isEmpty();
+            boolean isLogical =
+                    !(filter instanceof Filter.Nested) && !filter.children().isEmpty();
             costlyConditions += isLogical || filter instanceof Filter.Match ? 0 : 1;
             switch (filter) {
                 case Filter.And and -> visit(and.filters(), depth + 1);
@@ -49,7 +50,8 @@ final class FilterLimits {
                 default -> {}
             }
         }
-        Checks.range("number of conditions other than equalities in a filter", costlyConditions, 0, Filter.MAX_CONDITIONS);
+        Checks.range(
+                "number of conditions other than equalities in a filter", costlyConditions, 0, Filter.MAX_CONDITIONS);
         Checks.range("number of values in a filter", values, 0, Filter.MAX_VALUES);
         checkTextLength(textLength);
     }

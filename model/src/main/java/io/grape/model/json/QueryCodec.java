@@ -253,7 +253,16 @@ public final class QueryCodec {
             return new Query.Nearest(PointCodec.input(tagged), null);
         }
         String kind = tagged.variant(
-                "nearest", "recommend", "discover", "context", "relevance_feedback", "order_by", "fusion", "rrf", "sample", "formula");
+                "nearest",
+                "recommend",
+                "discover",
+                "context",
+                "relevance_feedback",
+                "order_by",
+                "fusion",
+                "rrf",
+                "sample",
+                "formula");
         Input in = tagged.get(kind);
         return switch (kind) {
             case "nearest" ->

@@ -45,8 +45,16 @@ public final class SchemaCodec {
             "quantization_config");
     private static final List<String> VECTOR_OPTIONS =
             List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
-    private static final List<String> INDEX_OPTIONS =
-            List.of("is_tenant", "is_principal", "lookup", "range", "prefix", "on_disk", "memory", "enable_hnsw", PayloadIndex.EXPLICIT_DEFAULTS);
+    private static final List<String> INDEX_OPTIONS = List.of(
+            "is_tenant",
+            "is_principal",
+            "lookup",
+            "range",
+            "prefix",
+            "on_disk",
+            "memory",
+            "enable_hnsw",
+            PayloadIndex.EXPLICIT_DEFAULTS);
     private static final Map<String, String> OTHER_SPELLINGS =
             Map.of("optimizers_config", "optimizer_config", "quantization_config", "quantization");
 
@@ -130,7 +138,8 @@ public final class SchemaCodec {
         // A description has the member in "params". Unlike elsewhere, null is not the same as absent.
         for (Input parent : List.of(in.get("params"), in)) {
             if (parent.node().has("expiry_field")) {
-                changes.add(new SchemaChange.SetExpiry(parent.get("expiry_field").orNull(Input::path)));
+                changes.add(
+                        new SchemaChange.SetExpiry(parent.get("expiry_field").orNull(Input::path)));
             }
         }
         if (in.has("default_ef")) {
@@ -272,7 +281,9 @@ public final class SchemaCodec {
     private static ObjectNode collectionOptions(Input in) {
         ObjectNode options = options(in, COLLECTION_OPTIONS);
         Input strict = in.get(StrictMode.OPTION);
-        return strict.isPresent() ? options.setAll(StrictModeCodec.decode(strict).toOptions()) : options;
+        return strict.isPresent()
+                ? options.setAll(StrictModeCodec.decode(strict).toOptions())
+                : options;
     }
 
     /** Options share an object with the real settings, so an unknown one could be mistaken for a setting. */

@@ -113,7 +113,8 @@ public final class UpdateCodec {
             case "upsert" -> upsert(in);
             case "update_vectors" ->
                 new Update.UpdateVectors(
-                        in.get("points").list(PointCodec::pointWithoutPayload), FilterCodec.filter(in.get("update_filter")));
+                        in.get("points").list(PointCodec::pointWithoutPayload),
+                        FilterCodec.filter(in.get("update_filter")));
             case "delete" -> new Update.Delete(selector(in));
             case "set_payload" ->
                 new Update.SetPayload(

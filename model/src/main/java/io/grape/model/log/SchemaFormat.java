@@ -66,8 +66,9 @@ final class SchemaFormat {
         Input vectors = in.get("vectors");
         boolean single = vectors.node().path("size").isNumber()
                 || vectors.node().path("distance").isString();
-        Map<String, VectorSpec> dense =
-                single ? Map.of(Vector.DEFAULT_NAME, dense(vectors, featureVersion)) : vectors.members(vector -> dense(vector, featureVersion));
+        Map<String, VectorSpec> dense = single
+                ? Map.of(Vector.DEFAULT_NAME, dense(vectors, featureVersion))
+                : vectors.members(vector -> dense(vector, featureVersion));
         List<VectorColumn> columns = new ArrayList<>();
         for (Map<String, VectorSpec> specs :
                 List.of(dense, in.get("sparse_vectors").members(SchemaFormat::sparse))) {
@@ -96,7 +97,9 @@ final class SchemaFormat {
     /** Decodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
     static VectorSpec decodeVector(JsonNode tree, int featureVersion) {
         Input in = Input.of(tree);
-        return in.variant("dense", "sparse").equals("dense") ? dense(in.get("dense"), featureVersion) : sparse(in.get("sparse"));
+        return in.variant("dense", "sparse").equals("dense")
+                ? dense(in.get("dense"), featureVersion)
+                : sparse(in.get("sparse"));
     }
 
     /** Decodes {@code {field_name, field_schema}}. */
@@ -249,7 +252,8 @@ final class SchemaFormat {
 
     static SchemaChange change(Input in, int featureVersion) {
         return switch (in.get("change").string()) {
-            case "add_vector" -> new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node(), featureVersion));
+            case "add_vector" ->
+                new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node(), featureVersion));
             case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
             case "configure_vector" ->
                 new SchemaChange.ConfigureVector(

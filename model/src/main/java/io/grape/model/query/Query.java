@@ -33,7 +33,9 @@ public sealed interface Query {
                         .toList();
             case Context context -> examples(context.pairs()).toList();
             case RelevanceFeedback query ->
-                Stream.concat(Stream.of(query.target()), query.feedback().stream().map(ScoredExample::example))
+                Stream.concat(
+                                Stream.of(query.target()),
+                                query.feedback().stream().map(ScoredExample::example))
                         .toList();
             default -> List.of();
         };

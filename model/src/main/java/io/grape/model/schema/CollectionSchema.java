@@ -76,8 +76,9 @@ public record CollectionSchema(
 
     private static void checkExpiryIndex(PayloadPath field, @Nullable PayloadIndex index) {
         if (index == null || index.type() != IndexType.DATETIME) {
-            throw ModelException.badRequest("expiry field " + Checks.quote(field.toString())
-                    + " must have a datetime index; index it as datetime, or turn expiry off before changing its index");
+            throw ModelException.badRequest(
+                    "expiry field " + Checks.quote(field.toString())
+                            + " must have a datetime index; index it as datetime, or turn expiry off before changing its index");
         }
     }
 
@@ -152,7 +153,8 @@ public record CollectionSchema(
         List<VectorColumn> changed = new ArrayList<>();
         for (VectorColumn column : columns) {
             VectorSpec spec = column.spec();
-            changed.add(new VectorColumn(column.id(), column.name(), spec.datatype(spec.datatype().stored())));
+            changed.add(new VectorColumn(
+                    column.id(), column.name(), spec.datatype(spec.datatype().stored())));
         }
         return withColumns(changed);
     }

@@ -35,7 +35,9 @@ public final class ReadCost {
         long vectors = query.inputs().stream().mapToLong(ReadCost::ofVector).sum();
         Filter corpus = stage.request().idfCorpus();
         long corpusConditions = corpus == null ? 0 : StrictRules.conditions(corpus);
-        return Math.max(1, vectors) + corpusConditions + StrictRules.conditions(stage.request().filter());
+        return Math.max(1, vectors)
+                + corpusConditions
+                + StrictRules.conditions(stage.request().filter());
     }
 
     private static long ofVector(VectorInput vector) {

@@ -159,7 +159,9 @@ public final class StrictRules {
 
     /** Throws {@code RATE_LIMITED} if one part of a write lists more points than a full bucket has tokens. */
     public void checkFitsWriteRate(List<Update> part) {
-        long points = part.stream().mapToLong(operation -> Updates.ids(operation).size()).sum();
+        long points = part.stream()
+                .mapToLong(operation -> Updates.ids(operation).size())
+                .sum();
         new RateLimiter(mode, Limit.WRITE_RATE_LIMIT).checkCapacity(points);
     }
 

@@ -193,10 +193,12 @@ class CodecTest {
         query("{context: [{positive: 1, negative: [2]}]}", QueryRequest.of(new Query.Context(List.of(pair))));
         query(
                 "{relevance_feedback: {target: 1, feedback: [{example: [2], score: 3}], strategy: {naive: {a: 4, b: 5, c: 6}}}}",
-                QueryRequest.of(
-                        new Query.RelevanceFeedback(ID, List.of(new Query.ScoredExample(Vector.dense(2), 3)), 4, 5, 6)));
+                QueryRequest.of(new Query.RelevanceFeedback(
+                        ID, List.of(new Query.ScoredExample(Vector.dense(2), 3)), 4, 5, 6)));
         query("1, params: {idf: 'global'}", BY_ID.idfCorpus(Filter.all()));
-        query("1, params: {exact: true, idf: {corpus: {must: {has_id: [1]}}}}", BY_ID.idfCorpus(ONE).exact(true));
+        query(
+                "1, params: {exact: true, idf: {corpus: {must: {has_id: [1]}}}}",
+                BY_ID.idfCorpus(ONE).exact(true));
         query("{order_by: 'a'}", QueryRequest.of(Query.OrderBy.asc("a")));
         query("{sample: 'random'}, prefetch: {query: 1}", QueryRequest.sample().prefetch(BY_ID));
         query("{fusion: 'rrf'}, prefetch: [{query: 1}]", QueryRequest.rrf(BY_ID));

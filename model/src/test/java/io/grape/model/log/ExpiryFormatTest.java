@@ -34,7 +34,8 @@ class ExpiryFormatTest {
 
     @Test
     void definitionKeepsTheSettingThroughOtherChanges() {
-        var definition = new CollectionDefinition(1, "c", List.of(), schema.defaultEf(9).version(2), 5);
+        var definition =
+                new CollectionDefinition(1, "c", List.of(), schema.defaultEf(9).version(2), 5);
         CollectionDefinition decoded = LogDecoder.definition(CatalogCodec.encodeDefinition(definition));
         assertThat(decoded.schema().expiryField()).hasToString("a.until");
     }

@@ -72,8 +72,11 @@ class StrictRulesTest {
     void updateKeepsAbsentSettingsAndReplacesMaps() {
         JsonNode patch = json("{strict_mode_config:{max_timeout:null,sparse_config:{b:{max_length:2}}}}");
         CollectionSchema old = schema("max_timeout:7,sparse_config:{a:{max_length:1}}");
-        String stored = CatalogCodec.encodeSchema(SchemaCodec.decodeUpdate(patch).getFirst().applyTo(old));
-        assertThat(StrictMode.of(LogDecoder.schema(stored, FeatureVersion.RELEASE_0_3)).config().toString())
+        String stored = CatalogCodec.encodeSchema(
+                SchemaCodec.decodeUpdate(patch).getFirst().applyTo(old));
+        assertThat(StrictMode.of(LogDecoder.schema(stored, FeatureVersion.RELEASE_0_3))
+                        .config()
+                        .toString())
                 .contains("\"max_timeout\":7", "\"sparse_config\":{\"b\":{\"max_length\":2}}");
         assertThatThrownBy(() -> LogDecoder.schema(stored, FeatureVersion.MAINTENANCE))
                 .hasMessageContaining("not supported");
@@ -98,9 +101,11 @@ class StrictRulesTest {
         QueryRequest search = QueryCodec.decode(json("{query:[[1],[2],[3]],filter:{must:{has_id:[1,2]}}}"));
         List<PointId> ids = PointId.list(1, 2);
         assertThat(ReadCost.of(Stage.Points.of(search))).isEqualTo(4);
-        assertThat(ReadCost.of(Stage.Points.of(search.idfCorpus(search.filter())))).isEqualTo(5);
+        assertThat(ReadCost.of(Stage.Points.of(search.idfCorpus(search.filter()))))
+                .isEqualTo(5);
         assertThat(ReadCost.of(Stage.Points.among(ids, search))).isZero();
-        assertThat(ReadCost.of(Stage.Points.among(ids, QueryCodec.decode(json("{}"))))).isEqualTo(2);
+        assertThat(ReadCost.of(Stage.Points.among(ids, QueryCodec.decode(json("{}")))))
+                .isEqualTo(2);
         assertThat(ReadCost.of(new Stage.Count(search.filter()))).isEqualTo(2);
     }
 
@@ -108,15 +113,21 @@ class StrictRulesTest {
         assertThatThrownBy(() -> bucket.acquire(tokens, nowNs))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
-                        error -> assertThat(RateLimiter.retryAfterSeconds(error)).isEqualTo(seconds));
+                        error ->
+                                assertThat(RateLimiter.retryAfterSeconds(error)).isEqualTo(seconds));
     }
 
     private static void check(CollectionSchema schema, String kind, JsonNode body) {
-        Duration timeout = body.has("timeout") ? Duration.ofSeconds(body.get("timeout").longValue()) : null;
+        Duration timeout =
+                body.has("timeout") ? Duration.ofSeconds(body.get("timeout").longValue()) : null;
         StrictRules rules = StrictRules.of(schema, new SourceRequest(timeout, () -> body));
         switch (kind) {
             case "query" -> rules.checkQueries(List.of(QueryCodec.decode(body)));
-            case "batch" -> rules.checkQueries(body.get("searches").valueStream().map(QueryCodec::decode).toList());
+            case "batch" ->
+                rules.checkQueries(body.get("searches")
+                        .valueStream()
+                        .map(QueryCodec::decode)
+                        .toList());
             case "stage" -> rules.checkStage(Stage.Points.of(QueryCodec.decode(body)));
             case "groups" -> rules.checkGroups(ReadCodec.decodeGroups(body));
             case "matrix" -> rules.checkMatrix(ReadCodec.decodeMatrix(body));

@@ -46,13 +46,16 @@ import tools.jackson.databind.node.ObjectNode;
 final class MigrateCommand extends ClientCommand {
     private static final int MAX_PRINTED_DIFFERENCES = 10;
 
-    @Parameters(paramLabel = "SOURCE", description = "http://HOST:PORT, https://HOST:PORT or postgresql://USER@HOST:PORT/DATABASE")
+    @Parameters(
+            paramLabel = "SOURCE",
+            description = "http://HOST:PORT, https://HOST:PORT or postgresql://USER@HOST:PORT/DATABASE")
     private String source = "";
 
     @Option(
             names = {"-c", "--collection", "--table"},
             paramLabel = "NAME",
-            description = "Collection, table or view to copy; may be repeated. Default: all collections, or all tables with vectors")
+            description =
+                    "Collection, table or view to copy; may be repeated. Default: all collections, or all tables with vectors")
     private List<String> names = new ArrayList<>();
 
     @Option(names = "--as", paramLabel = "NAME", description = "Name of the copy, if one collection is selected")
@@ -68,10 +71,14 @@ final class MigrateCommand extends ClientCommand {
     @Option(
             names = "--source-grpc-port",
             paramLabel = "PORT",
-            description = "The source's gRPC port, which is faster than REST. Default: 6334 is tried if the URL has port 6333 or none")
+            description =
+                    "The source's gRPC port, which is faster than REST. Default: 6334 is tried if the URL has port 6333 or none")
     private int grpcPort;
 
-    @Option(names = "--id-column", paramLabel = "NAME", description = "PostgreSQL column of unique ids. Default: the primary key, or 'id'")
+    @Option(
+            names = "--id-column",
+            paramLabel = "NAME",
+            description = "PostgreSQL column of unique ids. Default: the primary key, or 'id'")
     private @Nullable String idColumn;
 
     @Option(
@@ -81,7 +88,9 @@ final class MigrateCommand extends ClientCommand {
             description = "Distance metric for PostgreSQL columns. Default: that of the column's index, or cosine")
     private @Nullable Metric metric;
 
-    @Option(names = "--bulk", description = "Write without waiting for indexing. Searches are slower until it has caught up")
+    @Option(
+            names = "--bulk",
+            description = "Write without waiting for indexing. Searches are slower until it has caught up")
     private boolean bulk;
 
     @Option(names = "--max-rate", paramLabel = "POINTS", description = "Maximum points per second. Default: no limit")
@@ -115,7 +124,8 @@ final class MigrateCommand extends ClientCommand {
         if (results.isEmpty()) {
             err().println("grape: the source has no collections or tables with vectors; check its URL");
         }
-        boolean matches = results.stream().allMatch(result -> result.differences().isEmpty());
+        boolean matches =
+                results.stream().allMatch(result -> result.differences().isEmpty());
         return matches && !results.isEmpty() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
@@ -123,22 +133,28 @@ final class MigrateCommand extends ClientCommand {
     private RemoteSource connect(boolean isPostgres) throws IOException {
         if (!isPostgres && !source.matches("https?://.*")) {
             throw new ParameterException(
-                    spec.commandLine(), "SOURCE must start with http://, https:// or postgresql://; for files, use grape ingest");
+                    spec.commandLine(),
+                    "SOURCE must start with http://, https:// or postgresql://; for files, use grape ingest");
         }
         String key = keyFile == null
                 ? System.getenv().getOrDefault(isPostgres ? "PGPASSWORD" : "QDRANT_API_KEY", "")
                 : Files.readString(keyFile).lines().findFirst().orElse("");
         try {
             URI url = new URI(source.replaceFirst("^jdbc:", ""));
-            return isPostgres ? PostgresSource.connect(url, key, idColumn, metric) : new QdrantSource(url, key.strip(), grpcPort);
+            return isPostgres
+                    ? PostgresSource.connect(url, key, idColumn, metric)
+                    : new QdrantSource(url, key.strip(), grpcPort);
         } catch (URISyntaxException invalid) {
             throw new ParameterException(
-                    spec.commandLine(), "SOURCE is not a URL: " + invalid.getReason() + "; percent-encode special characters");
+                    spec.commandLine(),
+                    "SOURCE is not a URL: " + invalid.getReason() + "; percent-encode special characters");
         }
     }
 
     private MigrateResult migrate(RemoteSource remote, String name, ClientConfig config) throws IOException {
-        boolean isTerminal = Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+        boolean isTerminal = Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .isPresent();
         ProgressLine progress = new ProgressLine(err(), isTerminal, System.nanoTime());
         progress.onNote("Reading '" + name + "'");
         RemoteCollection collection = remote.open(name);
@@ -165,20 +181,30 @@ final class MigrateCommand extends ClientCommand {
             if (copied.resumedFromRow() > 0) {
                 out.printf(Locale.ROOT, "Resumed after %,d points%n", copied.resumedFromRow());
             }
-            out.printf(Locale.ROOT, "Copied %,d points into '%s' in %.1f s (%,.0f points/s)%n",
-                    copied.runPoints(), result.collection(), copied.elapsedNs() / 1e9, copied.pointsPerSecond());
+            out.printf(
+                    Locale.ROOT,
+                    "Copied %,d points into '%s' in %.1f s (%,.0f points/s)%n",
+                    copied.runPoints(),
+                    result.collection(),
+                    copied.elapsedNs() / 1e9,
+                    copied.pointsPerSecond());
         }
         List<String> differences = result.differences();
         if (differences.isEmpty()) {
-            out.printf(Locale.ROOT, "Verified '%s': both sides have %,d points, and %,d sampled points match%n",
-                    result.collection(), result.points(), result.sampledPoints());
+            out.printf(
+                    Locale.ROOT,
+                    "Verified '%s': both sides have %,d points, and %,d sampled points match%n",
+                    result.collection(),
+                    result.points(),
+                    result.sampledPoints());
         } else {
             out.println("Collection '" + result.collection() + "' differs from its source:");
             differences.stream().limit(MAX_PRINTED_DIFFERENCES).forEach(line -> out.println("  " + line));
             if (differences.size() > MAX_PRINTED_DIFFERENCES) {
                 out.println("  and " + (differences.size() - MAX_PRINTED_DIFFERENCES) + " more");
             }
-            out.println("To copy it again, stop writes to the source, and drop the copy or choose another name with --as.");
+            out.println(
+                    "To copy it again, stop writes to the source, and drop the copy or choose another name with --as.");
         }
         out.flush();
     }

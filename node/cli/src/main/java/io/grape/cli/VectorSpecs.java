@@ -12,7 +12,8 @@ import picocli.CommandLine.TypeConversionException;
 final class VectorSpecs {
     static final String SYNTAX = "DIMENSION:METRIC[:float16|:uint8][:multi], sparse or bm25";
 
-    private static final Pattern DENSE = Pattern.compile("(\\d{1,9}):(\\w+)(?::(float32|float16|uint8|turbo4))?(:multi)?");
+    private static final Pattern DENSE =
+            Pattern.compile("(\\d{1,9}):(\\w+)(?::(float32|float16|uint8|turbo4))?(:multi)?");
 
     private VectorSpecs() {}
 

@@ -192,10 +192,12 @@ class BackupTest {
                 .toList();
         copy.withShardKey(key).update(Update.setPayload(selected, Map.of("until", "2000-01-01")));
         List<Update> deletion = List.of(Update.delete(selected).shardKey(key));
-        Wait.until("the deletion in the change feed", () -> feeds.stream()
-                .flatMap(feed -> feed.poll(Duration.ZERO).stream())
-                .map(Change::batch)
-                .anyMatch(batch -> batch != null && batch.operations().equals(deletion)));
+        Wait.until(
+                "the deletion in the change feed",
+                () -> feeds.stream()
+                        .flatMap(feed -> feed.poll(Duration.ZERO).stream())
+                        .map(Change::batch)
+                        .anyMatch(batch -> batch != null && batch.operations().equals(deletion)));
         assertThat(copy.withShardKey(key).count(Filter.all()).points()).isZero();
         assertThat(copy.count(Filter.all()).points()).isOne();
         assertThat(copy.dropExpiry().schema().expiryField()).isNull();

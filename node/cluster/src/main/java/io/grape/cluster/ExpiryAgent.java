@@ -90,7 +90,10 @@ public final class ExpiryAgent implements Agent {
                     return 0;
                 }
                 if (!next.group().state().writeHold().isActive()) {
-                    proposer.offer(next.group().groupId(), next.command(), next.command().capacity());
+                    proposer.offer(
+                            next.group().groupId(),
+                            next.command(),
+                            next.command().capacity());
                 }
                 return 1;
             }
@@ -139,7 +142,8 @@ public final class ExpiryAgent implements Agent {
             try {
                 return isAnyDue(current, nowNs) && runRound(current, nowNs);
             } catch (VectorsException ex) {
-                if (ex.reason() != Reason.STORE_CLOSED && !group.state().quarantine().enterIfCorrupt(ex)) {
+                if (ex.reason() != Reason.STORE_CLOSED
+                        && !group.state().quarantine().enterIfCorrupt(ex)) {
                     throw ex;
                 }
                 // The store has left the catalog, or the replica is now quarantined.
@@ -152,7 +156,8 @@ public final class ExpiryAgent implements Agent {
             return group.status().isLeader()
                     && !group.isQuarantined()
                     && group.state().featureVersion() >= FeatureVersion.RELEASE_0_3
-                    && group.appliedIndex().getAsLong() >= Math.max(group.status().readyIndex(), roundCommitIndex);
+                    && group.appliedIndex().getAsLong()
+                            >= Math.max(group.status().readyIndex(), roundCommitIndex);
         }
 
         private static boolean isAnyDue(List<Optional<ExpiryScan>> current, long nowNs) {

@@ -159,7 +159,11 @@ class ExpiryAgentTest {
         migrate(GroupMigrationAction.EXPORT_IN_PLACE);
         long copiedIndex = replica.index();
         commit(nextRound());
-        assertThat(replica.machine.shards().changesAfter(0, copiedIndex).recent().size())
+        assertThat(replica.machine
+                        .shards()
+                        .changesAfter(0, copiedIndex)
+                        .recent()
+                        .size())
                 .isOne();
 
         nowMs++;
@@ -193,7 +197,8 @@ class ExpiryAgentTest {
     }
 
     private void writeExpired(int count) {
-        write(Update.upsert(IntStream.range(0, count).mapToObj(id -> point(id, PAST)).toList()));
+        write(Update.upsert(
+                IntStream.range(0, count).mapToObj(id -> point(id, PAST)).toList()));
     }
 
     private void write(Update operation) {

@@ -36,11 +36,16 @@ class CollectionSnapshotsTest {
     private void create(String name, int size) {
         send(200, "PUT", name, "{'vectors':{'size':" + size + ",'distance':'Dot'}}");
         String vector = Arrays.toString(new int[size]).replace('0', '2');
-        send(200, "PUT", name + "/points", "{'points':[{'id':1,'vector':" + vector + ",'payload':{'k':'" + name + "'}}]}");
+        send(
+                200,
+                "PUT",
+                name + "/points",
+                "{'points':[{'id':1,'vector':" + vector + ",'payload':{'k':'" + name + "'}}]}");
     }
 
     private JsonNode points(String name) {
-        return send(200, "POST", name + "/points/scroll", "{'with_vector':true}").get("points");
+        return send(200, "POST", name + "/points/scroll", "{'with_vector':true}")
+                .get("points");
     }
 
     private String snapshot(String name) {
@@ -48,7 +53,11 @@ class CollectionSnapshotsTest {
     }
 
     private void recover(int status, String target, String source, String file) {
-        send(status, "PUT", target + "/snapshots/recover", "{'location':'" + directory.resolve(source).resolve(file).toUri() + "'}");
+        send(
+                status,
+                "PUT",
+                target + "/snapshots/recover",
+                "{'location':'" + directory.resolve(source).resolve(file).toUri() + "'}");
     }
 
     private static HttpRequest.Builder request(Gateway gateway, String path) {
@@ -56,13 +65,16 @@ class CollectionSnapshotsTest {
     }
 
     private static <T> HttpResponse<T> exchange(HttpRequest.Builder request, HttpResponse.BodyHandler<T> handler) {
-        try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             return http.sendAsync(request.build(), handler).join();
         }
     }
 
     private byte[] download(String name, String file) {
-        return exchange(request(cluster.gateway(0), name + "/snapshots/" + file), HttpResponse.BodyHandlers.ofByteArray())
+        return exchange(
+                        request(cluster.gateway(0), name + "/snapshots/" + file),
+                        HttpResponse.BodyHandlers.ofByteArray())
                 .body();
     }
 
@@ -97,10 +109,12 @@ class CollectionSnapshotsTest {
 
         var limits = new GatewaySettings.Limits(1024, 2, 16, 16 << 20, Duration.ofSeconds(30));
         try (Gateway small = Gateway.start(GatewaySettings.loopback().withLimits(limits), cluster.host(0))) {
-            assertThat(upload(request(small, "snap-b/snapshots/upload?checksum=" + checksum), file)).startsWith("200");
+            assertThat(upload(request(small, "snap-b/snapshots/upload?checksum=" + checksum), file))
+                    .startsWith("200");
         }
         assertThat(points("snap-b")).isEqualTo(points("snap-a"));
-        assertThat(send(200, "GET", "snap-b", "").get("payload_schema").has("k")).isTrue();
+        assertThat(send(200, "GET", "snap-b", "").get("payload_schema").has("k"))
+                .isTrue();
         assertThat(send(200, "GET", "snap-b/snapshots", "").size()).isEqualTo(1);
 
         send(404, "GET", "snap-b/snapshots/..%2Fsnap-a%2F" + name, "");
@@ -114,10 +128,15 @@ class CollectionSnapshotsTest {
         create("snap-c", 1);
         JsonNode before = points("snap-c");
         send(202, "POST", "snap-c/snapshots?wait=false", "");
-        Wait.until("the snapshot", () -> !send(200, "GET", "snap-c/snapshots", "").isEmpty());
+        Wait.until(
+                "the snapshot", () -> !send(200, "GET", "snap-c/snapshots", "").isEmpty());
         String name = send(200, "GET", "snap-c/snapshots", "").at("/0/name").asString();
         send(200, "PUT", "snap-c/points", "{'points':[{'id':1,'vector':[7]},{'id':2,'vector':[8]}]}");
-        send(200, "POST", "aliases", "{'actions':[{'create_alias':{'alias_name':'snap-live','collection_name':'snap-c'}}]}");
+        send(
+                200,
+                "POST",
+                "aliases",
+                "{'actions':[{'create_alias':{'alias_name':'snap-live','collection_name':'snap-c'}}]}");
         try {
             recover(200, "snap-live", "snap-c", name);
             assertThat(points("snap-live")).isEqualTo(before);
@@ -164,12 +183,17 @@ class CollectionSnapshotsTest {
 
         assertThat(upload(path, file)).startsWith("400").contains("not compatible");
         assertThat(upload(path, withSizeTwo(file))).startsWith("4").doesNotContain("not compatible", "damaged");
-        assertThat(upload(path, Arrays.copyOf(file, file.length - 1))).startsWith("400").contains("truncated");
+        assertThat(upload(path, Arrays.copyOf(file, file.length - 1)))
+                .startsWith("400")
+                .contains("truncated");
         assertThat(upload(path, new byte[10_240])).startsWith("400").contains("grape migrate");
-        assertThat(upload(path + "?checksum=" + "A".repeat(64), file)).startsWith("400").contains("mismatch");
+        assertThat(upload(path + "?checksum=" + "A".repeat(64), file))
+                .startsWith("400")
+                .contains("mismatch");
         assertThat(upload(path + "?checksum=abc", file)).startsWith("422");
         assertThat(upload(path + "?priority=high", file)).startsWith("400").contains("no_sync");
-        assertThat(upload(request(cluster.gateway(0), path).header("Content-Encoding", "gzip"), file)).startsWith("415");
+        assertThat(upload(request(cluster.gateway(0), path).header("Content-Encoding", "gzip"), file))
+                .startsWith("415");
         recover(400, "snap-g", "snap-f", "absent.snapshot");
 
         assertThat(points("snap-g")).isEqualTo(before);

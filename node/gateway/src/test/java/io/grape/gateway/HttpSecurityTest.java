@@ -54,7 +54,14 @@ class HttpSecurityTest {
 
     private static GatewaySettings at(String host, int port, boolean insecure) {
         return new GatewaySettings(
-                host, port, 0, null, insecure, List.of("db.example"), List.of("https://app.example"), GatewaySettings.Limits.defaults());
+                host,
+                port,
+                0,
+                null,
+                insecure,
+                List.of("db.example"),
+                List.of("https://app.example"),
+                GatewaySettings.Limits.defaults());
     }
 
     private static Socket open(Gateway gateway, String text) throws IOException {
@@ -75,24 +82,31 @@ class HttpSecurityTest {
 
     @Test
     void onlyListedOriginsReceiveCorsHeaders() throws Exception {
-        try (Gateway gateway = Gateway.start(at("127.0.0.1", 0, false), TestCluster.shared().host(0));
-                HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        try (Gateway gateway = Gateway.start(
+                        at("127.0.0.1", 0, false), TestCluster.shared().host(0));
+                HttpClient http = HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()) {
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(gateway.httpUrl() + "/collections/absent"))
                     .header("Origin", "https://app.example")
                     .header("Access-Control-Request-Headers", "api-key");
             var error = http.send(request.build(), HttpResponse.BodyHandlers.discarding());
             assertThat(error.statusCode()).isEqualTo(404);
-            assertThat(error.headers().firstValue("Access-Control-Allow-Origin")).contains("https://app.example");
+            assertThat(error.headers().firstValue("Access-Control-Allow-Origin"))
+                    .contains("https://app.example");
 
             request.method("OPTIONS", HttpRequest.BodyPublishers.noBody());
             var preflight = http.send(request.build(), HttpResponse.BodyHandlers.discarding());
             assertThat(preflight.statusCode()).isEqualTo(200);
-            assertThat(preflight.headers().firstValue("Access-Control-Allow-Headers")).contains("api-key");
+            assertThat(preflight.headers().firstValue("Access-Control-Allow-Headers"))
+                    .contains("api-key");
 
             for (String other : List.of("http://app.example", "https://app.example.evil", "null")) {
-                var denial = http.send(request.setHeader("Origin", other).build(), HttpResponse.BodyHandlers.discarding());
+                var denial =
+                        http.send(request.setHeader("Origin", other).build(), HttpResponse.BodyHandlers.discarding());
                 assertThat(denial.statusCode()).isEqualTo(403);
-                assertThat(denial.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
+                assertThat(denial.headers().firstValue("Access-Control-Allow-Origin"))
+                        .isEmpty();
             }
         }
     }

@@ -89,7 +89,9 @@ class RestApiTest {
             for (int i = 0; step.body().length() > 2 && i < Integer.getInteger("grape.fuzz.rounds", 12); i++) {
                 String body = mutate(step.body(), random);
                 HttpResponse<String> response = cluster.send(step.method(), step.path(), body);
-                if (response.statusCode() >= 500 || response.statusCode() == 408 || RECORD_TEXT.matcher(response.body()).find()) {
+                if (response.statusCode() >= 500
+                        || response.statusCode() == 408
+                        || RECORD_TEXT.matcher(response.body()).find()) {
                     softly.fail("seed " + seed + ": " + step.path() + " " + body + " returned " + response.body());
                 }
             }

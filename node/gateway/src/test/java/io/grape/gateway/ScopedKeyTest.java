@@ -170,7 +170,8 @@ class ScopedKeyTest {
                         recover("mine", mine)))
                 .containsOnly(403);
 
-        assertThat(List.of(recover("mine-copy", mine), recover("mine-copy", mine))).containsOnly(200);
+        assertThat(List.of(recover("mine-copy", mine), recover("mine-copy", mine)))
+                .containsOnly(200);
         assertThat(tenant.on("mine-copy").count().points()).isEqualTo(1);
         tenant.dropCollection("mine-copy");
     }

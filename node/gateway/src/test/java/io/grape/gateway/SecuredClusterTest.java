@@ -115,7 +115,9 @@ class SecuredClusterTest {
 
     @Test
     void clusterInformationShowsEveryMemberAndCountsEachPointOnce() {
-        Wait.until("node 0 to vote", () -> get("/cluster").at("/raft_info/is_voter").asBoolean());
+        Wait.until(
+                "node 0 to vote",
+                () -> get("/cluster").at("/raft_info/is_voter").asBoolean());
         assertThat(get("/cluster").get("peers").propertyNames()).containsExactly("0", "1", "2");
         assertThat(get("/cluster").at("/raft_info/commit").asLong()).isPositive();
         assertThat(get("/telemetry").at("/cluster/enabled").asBoolean()).isTrue();
@@ -125,8 +127,12 @@ class SecuredClusterTest {
             cluster.send("PUT", "/collections/spread/points", "{\"points\":[{\"id\":" + id + ",\"vector\":{}}]}");
         }
         JsonNode info = get("/collections/spread/cluster");
-        assertThat(info.get("remote_shards").size()).isEqualTo(2 * info.get("shard_count").asInt());
-        assertThat(info.findValues("points_count").stream().mapToInt(JsonNode::asInt).sum()).isEqualTo(10);
+        assertThat(info.get("remote_shards").size())
+                .isEqualTo(2 * info.get("shard_count").asInt());
+        assertThat(info.findValues("points_count").stream()
+                        .mapToInt(JsonNode::asInt)
+                        .sum())
+                .isEqualTo(10);
     }
 
     private static JsonNode get(String path) {

@@ -103,7 +103,11 @@ class StrictModeTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"max_points_count:2", "max_collection_vector_size_bytes:8", "max_collection_payload_size_bytes:20"})
+            strings = {
+                "max_points_count:2",
+                "max_collection_vector_size_bytes:8",
+                "max_collection_payload_size_bytes:20"
+            })
     void quotaStopsGrowthUntilPointsAreDeleted(String quota) {
         restrict(quota);
         assertThat(send(400, "PUT", "/points", ONE_POINT).body()).contains("Limit exceeded");
@@ -117,9 +121,11 @@ class StrictModeTest {
     void rateLimitsAdviseARetryOnlyIfItCanPass() {
         restrict("read_rate_limit:1,write_rate_limit:1");
         String filtered = "{filter:{must:{has_id:[1]}}}";
-        assertThat(send(429, "POST", "/points/count", filtered).headers().firstValue("Retry-After")).isEmpty();
+        assertThat(send(429, "POST", "/points/count", filtered).headers().firstValue("Retry-After"))
+                .isEmpty();
         send(200, "POST", "/points/query", "{query:[1]}");
-        assertThat(send(429, "GET", "/points/1", "").headers().firstValue("Retry-After")).isPresent();
+        assertThat(send(429, "GET", "/points/1", "").headers().firstValue("Retry-After"))
+                .isPresent();
         send(200, "POST", "/points/delete", filtered);
         assertThat(send(429, "PUT", "/points", ONE_POINT).body()).contains("Write rate limit exceeded");
         assertPoints(1);
@@ -128,7 +134,8 @@ class StrictModeTest {
     @Test
     void filterOfAHundredThousandEqualitiesPassesUnlessItIsLimited() {
         String files = IntStream.range(0, 50_000)
-                .mapToObj(i -> "{must:[{key:'p.0',match:{value:'d" + i % 100 + "'}},{key:'p.1',match:{value:'f" + i + "'}}]}")
+                .mapToObj(i ->
+                        "{must:[{key:'p.0',match:{value:'d" + i % 100 + "'}},{key:'p.1',match:{value:'f" + i + "'}}]}")
                 .collect(Collectors.joining(",", "{filter:{should:[", "]}}"));
         restrict("filter_max_conditions:99999");
         send(400, "POST", "/points/delete", files);

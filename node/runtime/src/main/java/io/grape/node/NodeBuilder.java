@@ -377,7 +377,11 @@ final class NodeBuilder {
         nodeThreads.startMonitor(
                 NodeThreads.composite(
                         monitor.agent().roleName(),
-                        List.of(monitor.agent(), expiry, scrubber, telemetry.budget().disk())),
+                        List.of(
+                                monitor.agent(),
+                                expiry,
+                                scrubber,
+                                telemetry.budget().disk())),
                 () -> monitor.agent().isScanning() || expiry.isBusy(),
                 groupCount);
     }

@@ -67,7 +67,9 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
         // A replica that is being removed may be a learner too.
         return group == null
                 ? List.of()
-                : group.learners().stream().filter(group.desiredVoters()::contains).toList();
+                : group.learners().stream()
+                        .filter(group.desiredVoters()::contains)
+                        .toList();
     }
 
     @Override

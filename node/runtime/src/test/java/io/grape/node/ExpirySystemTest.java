@@ -45,7 +45,8 @@ class ExpirySystemTest {
                 // Only the next leader can delete these, however far the former one got.
                 points.upsert(expiring(100, 200, PAST));
                 Wait.until("the points to expire", () -> points.count().points() <= 100);
-                assertThat(points.count(Filter.field("until").eq(FUTURE)).points()).isEqualTo(100);
+                assertThat(points.count(Filter.field("until").eq(FUTURE)).points())
+                        .isEqualTo(100);
                 nodes.start(leader);
             }
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
@@ -74,7 +75,8 @@ class ExpirySystemTest {
 
     private static long distinctStateHashes(GrapeClient client, int group) {
         return IntStream.rangeClosed(1, 3)
-                .mapToLong(nodeId -> client.node(nodeId).statusAsync(group).join().stateHash())
+                .mapToLong(
+                        nodeId -> client.node(nodeId).statusAsync(group).join().stateHash())
                 .distinct()
                 .count();
     }

@@ -22,8 +22,8 @@ import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
-import io.grape.model.schema.StrictMode.Limit;
 import io.grape.model.schema.StrictMode;
+import io.grape.model.schema.StrictMode.Limit;
 import io.grape.model.update.Update;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
@@ -119,13 +119,15 @@ class MultipleGroupsTest {
             List<Point> first = pointsOfGroup(client, info, 1, 61);
             Update second = Update.upsert(pointsOfGroup(client, info, 2, 1));
             points.setStrictMode(StrictMode.enabled(true).limit(Limit.WRITE_RATE_LIMIT, 60));
-            assertThatThrownBy(() -> points.update(second, Update.upsert(first))).hasMessageContaining("costs 61");
+            assertThatThrownBy(() -> points.update(second, Update.upsert(first)))
+                    .hasMessageContaining("costs 61");
             assertThat(points.count().points()).isZero();
 
             points.upsert(first.subList(0, 60));
             assertThatThrownBy(() -> points.upsert(first.subList(0, 60))).hasMessageContaining("retry after");
             // The second group applies its part, so the first waits for a token.
-            assertThat(points.update(second, Update.upsert(first.getLast())).changed()).isEqualTo(2);
+            assertThat(points.update(second, Update.upsert(first.getLast())).changed())
+                    .isEqualTo(2);
 
             // The view has cached the lower limit.
             client.on(info).setStrictMode(StrictMode.enabled(true).limit(Limit.WRITE_RATE_LIMIT, 1000));

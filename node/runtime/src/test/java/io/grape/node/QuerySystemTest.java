@@ -226,8 +226,8 @@ class QuerySystemTest {
 
     @Test
     void feedbackAddsEveryPairWithDifferentScores() {
-        List<Query.ScoredExample> feedback = List.of(
-                new Query.ScoredExample(X, 1), new Query.ScoredExample(Y, 3), new Query.ScoredExample(X, 1));
+        List<Query.ScoredExample> feedback =
+                List.of(new Query.ScoredExample(X, 1), new Query.ScoredExample(Y, 3), new Query.ScoredExample(X, 1));
         // x + 2 * 0.5 * 2^2 * (y - x)
         assertHits(QueryRequest.of(new Query.RelevanceFeedback(X, feedback, 1, 2, 0.5f)), 3, 12, 2, 1, 4, -7, 1, -9);
     }

@@ -68,7 +68,8 @@ final class DocumentWorkload {
                 new CollectionDefinition(Documents.COLLECTION_ID, NAME, List.of(), SCHEMA, 0), 0, 0, 0);
         var router = new RequestRouter(core, true, timeoutNs);
         var binding = new CollectionBinding(new CatalogClient(router), null, info);
-        editor = new DocumentEditor(operations -> binding.update(router, List.copyOf(operations), SourceRequest.NONE), documents, random);
+        editor = new DocumentEditor(
+                operations -> binding.update(router, List.copyOf(operations), SourceRequest.NONE), documents, random);
     }
 
     boolean hasCollection() {

@@ -373,7 +373,8 @@ public final class BackupRepository implements AutoCloseable {
                 range.chunks().stream().map(this::read).reduce(Rows::applyPatch).orElse(List.of());
         RowTransfer.Digest actual = RowTransfer.Digest.of(rows);
         if (!actual.equals(range.digest())) {
-            throw corrupt("chunks " + range.chunks().stream().map(chunk -> chunk.key()).toList() + " have "
+            throw corrupt("chunks "
+                    + range.chunks().stream().map(chunk -> chunk.key()).toList() + " have "
                     + actual.rows() + " rows with checksum " + Long.toHexString(actual.sum())
                     + ", but the manifest expects " + range.digest().rows() + " with checksum "
                     + Long.toHexString(range.digest().sum()));

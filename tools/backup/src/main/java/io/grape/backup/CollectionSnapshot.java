@@ -51,10 +51,11 @@ public final class CollectionSnapshot {
             GrapeClient client, CollectionInfo collection, boolean mayPin, Destination destination) {
         if (mayPin && Retries.DEFAULT.get(client::status).activeFeatureVersion() >= FeatureVersion.RELEASE_0_3) {
             // A full node transfers its leadership if another replica can take it.
-            return Retries.DEFAULT.repeatOn(code -> code == ErrorCode.COMPACTED || code == ErrorCode.STORAGE_FULL, () -> {
-                writePinned(client, collection, destination);
-                return true;
-            });
+            return Retries.DEFAULT.repeatOn(
+                    code -> code == ErrorCode.COMPACTED || code == ErrorCode.STORAGE_FULL, () -> {
+                        writePinned(client, collection, destination);
+                        return true;
+                    });
         }
         // The definition is read last, so that it describes every column that still exists.
         copy(client.bulk().rows(collection), () -> Retries.DEFAULT.get(client.on(collection)::describe), destination);

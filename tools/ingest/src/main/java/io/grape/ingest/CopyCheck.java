@@ -55,7 +55,12 @@ final class CopyCheck {
         RemoteCollection.Description expected = source.description();
         requireAll("vector", vectors(expected.schema()), vectors(info.schema()));
         requireAll("payload index", indexes(expected.schema()), indexes(info.schema()));
-        requireAll("alias", expected.aliases().stream().filter(alias -> !alias.equals(info.name())).toList(), info.aliases());
+        requireAll(
+                "alias",
+                expected.aliases().stream()
+                        .filter(alias -> !alias.equals(info.name()))
+                        .toList(),
+                info.aliases());
         Set<ShardKey> keys = info.schema().sharding() == Sharding.BY_KEY ? Set.copyOf(copy.shardKeys()) : Set.of();
         requireAll("shard key", expected.shardKeys(), keys);
         if (sourcePoints > 0) {
@@ -66,14 +71,16 @@ final class CopyCheck {
 
     private static List<String> vectors(CollectionSchema schema) {
         return schema.columns().stream()
-                .map(column -> "'" + column.name() + "' " + SchemaCodec.encodeVector(column.spec().options(Payloads.empty())))
+                .map(column -> "'" + column.name() + "' "
+                        + SchemaCodec.encodeVector(column.spec().options(Payloads.empty())))
                 .toList();
     }
 
     /** Omits the parameters, because servers differ in which defaults they report. */
     private static List<String> indexes(CollectionSchema schema) {
         return schema.indexes().entrySet().stream()
-                .map(index -> "'" + index.getKey() + "' of type " + index.getValue().type().name().toLowerCase(Locale.ROOT))
+                .map(index -> "'" + index.getKey() + "' of type "
+                        + index.getValue().type().name().toLowerCase(Locale.ROOT))
                 .toList();
     }
 
@@ -104,8 +111,11 @@ final class CopyCheck {
             differences.add(subject + " has a different payload");
         }
         if (!point.vectors().keySet().equals(hit.vectors().keySet())
-                || !point.vectors().entrySet().stream().allMatch(vector -> matches(
-                        vector.getValue(), hit.vectors().get(vector.getKey()), schema.column(vector.getKey()).spec()))) {
+                || !point.vectors().entrySet().stream()
+                        .allMatch(vector -> matches(
+                                vector.getValue(),
+                                hit.vectors().get(vector.getKey()),
+                                schema.column(vector.getKey()).spec()))) {
             differences.add(subject + " has a different vector");
         }
     }
@@ -133,7 +143,8 @@ final class CopyCheck {
             double error = original[i] - stored[i] * scale;
             squaredError += error * error;
         }
-        return Math.sqrt(squaredError) <= norm * (spec.datatype().stored() == Datatype.FLOAT16 ? FLOAT16_ERROR : FLOAT32_ERROR);
+        return Math.sqrt(squaredError)
+                <= norm * (spec.datatype().stored() == Datatype.FLOAT16 ? FLOAT16_ERROR : FLOAT32_ERROR);
     }
 
     private static double norm(float[] vector) {

@@ -117,7 +117,12 @@ record IngestCheckpoint(
     /** Returns a copy under which every later row is written again, because the rows may have changed. */
     IngestCheckpoint withoutDeduplication(long newClientId) {
         return new IngestCheckpoint(
-                fingerprint, replaced, new Identity(newClientId, 0, "", batches), batches, position, CommittedRows.NONE);
+                fingerprint,
+                replaced,
+                new Identity(newClientId, 0, "", batches),
+                batches,
+                position,
+                CommittedRows.NONE);
     }
 
     /** Returns a copy bound to the given lanes, which must be {@linkplain #isCompatibleWith compatible}. */

@@ -111,7 +111,8 @@ public final class Migrate {
             if (!marker.has("copied")) {
                 collection.createShardKeys(source.description().shardKeys());
                 IngestSettings settings = settings(Ids.hash(marker.path("run").asString("")));
-                copied = copyPoints(anonymous, info, IngestLanes.of(client.shards().table()), settings);
+                copied = copyPoints(
+                        anonymous, info, IngestLanes.of(client.shards().table()), settings);
                 collection.setMetadata(Map.of(MARKER, marker.deepCopy().put("copied", true)));
             }
             createAliases(client, info.name());
@@ -125,10 +126,13 @@ public final class Migrate {
     private CollectionInfo create(GrapeClient client, String name, String identity) {
         CollectionSchema schema = source.description().schema();
         ObjectNode metadata = schema.metadata().deepCopy();
-        metadata.putObject(MARKER).put("source", identity).put("run", UUID.randomUUID().toString());
+        metadata.putObject(MARKER)
+                .put("source", identity)
+                .put("run", UUID.randomUUID().toString());
         ObjectNode options = schema.options().deepCopy();
         options.remove(StrictMode.OPTION);
-        return client.createNewCollection(name, schema.metadata(metadata).options(options).withoutExpiry());
+        return client.createNewCollection(
+                name, schema.metadata(metadata).options(options).withoutExpiry());
     }
 
     /** Applies what {@link #create} omitted and removes the marker, in one step. */
@@ -146,7 +150,8 @@ public final class Migrate {
     }
 
     private IngestSettings settings(UUID run) throws IOException {
-        Path directory = stateDirectory == null ? ImportFiles.stateDirectory() : Files.createDirectories(stateDirectory);
+        Path directory =
+                stateDirectory == null ? ImportFiles.stateDirectory() : Files.createDirectories(stateDirectory);
         return new IngestSettings(
                 Import.DEFAULT_IN_FLIGHT,
                 maxRate,
@@ -157,19 +162,23 @@ public final class Migrate {
                 directory.resolve(run + ".rejects.jsonl"));
     }
 
-    private IngestResult copyPoints(ClientConfig config, CollectionInfo info, IngestLanes firstLanes, IngestSettings settings)
+    private IngestResult copyPoints(
+            ClientConfig config, CollectionInfo info, IngestLanes firstLanes, IngestSettings settings)
             throws IOException {
         try (IngestRun.CheckpointLock _ = IngestRun.CheckpointLock.acquire(settings.checkpoint())) {
-            return IngestRun.retry(settings, load(settings.checkpoint()), listener, System.nanoTime(), (isFirst, from, progress) -> {
-                IngestLanes lanes = isFirst ? firstLanes : IngestRun.currentLanes(config);
-                long clientId = UUID.randomUUID().getMostSignificantBits();
-                IngestCheckpoint start =
-                        from == null ? IngestCheckpoint.initial("", clientId) : from.withoutDeduplication(clientId);
-                try (GrapeClient writer = IngestRun.connect(config, clientId, settings, lanes)) {
-                    Plan plan = new Plan(source, Math.min(Import.DEFAULT_BATCH, writer.maxBatchPoints()));
-                    return new FileIngest(writer, info, plan, settings, progress, start.withLanes(lanes), lanes).run();
-                }
-            });
+            return IngestRun.retry(
+                    settings, load(settings.checkpoint()), listener, System.nanoTime(), (isFirst, from, progress) -> {
+                        IngestLanes lanes = isFirst ? firstLanes : IngestRun.currentLanes(config);
+                        long clientId = UUID.randomUUID().getMostSignificantBits();
+                        IngestCheckpoint start = from == null
+                                ? IngestCheckpoint.initial("", clientId)
+                                : from.withoutDeduplication(clientId);
+                        try (GrapeClient writer = IngestRun.connect(config, clientId, settings, lanes)) {
+                            Plan plan = new Plan(source, Math.min(Import.DEFAULT_BATCH, writer.maxBatchPoints()));
+                            return new FileIngest(writer, info, plan, settings, progress, start.withLanes(lanes), lanes)
+                                    .run();
+                        }
+                    });
         }
     }
 
@@ -189,7 +198,8 @@ public final class Migrate {
             if (owner.isEmpty()) {
                 client.updateAliases(AliasAction.create(alias, name));
             } else if (!owner.get().name().equals(name)) {
-                listener.onNote("Alias '" + alias + "' is not copied, because it names collection '" + owner.get().name() + "'");
+                listener.onNote("Alias '" + alias + "' is not copied, because it names collection '"
+                        + owner.get().name() + "'");
             }
         }
     }

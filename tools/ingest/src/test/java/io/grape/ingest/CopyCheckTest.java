@@ -12,11 +12,15 @@ class CopyCheckTest {
     void onlyCosineVectorsMayChangeTheirLength() {
         VectorSpec cosine = VectorSpec.dense(2, Metric.COSINE);
         Vector original = Vector.dense(3, 4);
-        assertThat(CopyCheck.matches(original, Vector.dense(0.6f, 0.8f), cosine)).isTrue();
-        assertThat(CopyCheck.matches(original, Vector.dense(0.6f, 0.8f), VectorSpec.dense(2, Metric.DOT))).isFalse();
-        assertThat(CopyCheck.matches(original, Vector.dense(0.6f, 0.801f), cosine)).isFalse();
+        assertThat(CopyCheck.matches(original, Vector.dense(0.6f, 0.8f), cosine))
+                .isTrue();
+        assertThat(CopyCheck.matches(original, Vector.dense(0.6f, 0.8f), VectorSpec.dense(2, Metric.DOT)))
+                .isFalse();
+        assertThat(CopyCheck.matches(original, Vector.dense(0.6f, 0.801f), cosine))
+                .isFalse();
         assertThat(CopyCheck.matches(original, Vector.dense(0, 0), cosine)).isFalse();
         assertThat(CopyCheck.matches(Vector.dense(0, 0), original, cosine)).isFalse();
-        assertThat(CopyCheck.matches(Vector.dense(0, 0), Vector.dense(0, 0), cosine)).isTrue();
+        assertThat(CopyCheck.matches(Vector.dense(0, 0), Vector.dense(0, 0), cosine))
+                .isTrue();
     }
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -212,9 +213,8 @@ final class VectorFinder {
         } catch (MappingException invalid) {
             reason = invalid.getMessage();
         }
-        return new MappingException(
-                "no valid vector in column '" + String.join(".", path) + "' in the first " + sample.size() + " rows: "
-                        + reason + remedy());
+        return new MappingException("no valid vector in column '" + String.join(".", path) + "' in the first "
+                + sample.size() + " rows: " + reason + remedy());
     }
 
     /** Names only columns that can be imported as vectors. */
@@ -256,7 +256,7 @@ final class VectorFinder {
      */
     List<String> range(String first, String last) {
         List<String> columns = allColumns();
-        for (TreeMap<Integer, String> members : series(columns).values()) {
+        for (NavigableMap<Integer, String> members : series(columns).values()) {
             if (members.containsValue(first) && members.containsValue(last)) {
                 return between(List.copyOf(members.values()), first, last);
             }
@@ -272,8 +272,8 @@ final class VectorFinder {
     }
 
     /** Groups the columns whose names end in a number by the rest of the name. */
-    private static Map<String, TreeMap<Integer, String>> series(List<String> columns) {
-        Map<String, TreeMap<Integer, String>> series = new LinkedHashMap<>();
+    private static Map<String, NavigableMap<Integer, String>> series(List<String> columns) {
+        Map<String, NavigableMap<Integer, String>> series = new LinkedHashMap<>();
         for (String column : columns) {
             Matcher matcher = NUMBERED.matcher(column);
             if (matcher.matches()) {

@@ -131,7 +131,11 @@ final class InputResolver {
             case Query.Context context -> new Query.Context(map(context.pairs(), pairs));
             case Query.RelevanceFeedback given ->
                 new Query.RelevanceFeedback(
-                        vectors.apply(given.target()), map(given.feedback(), examples), given.a(), given.b(), given.c());
+                        vectors.apply(given.target()),
+                        map(given.feedback(), examples),
+                        given.a(),
+                        given.b(),
+                        given.c());
             default -> request.query();
         };
         checkSize(query);

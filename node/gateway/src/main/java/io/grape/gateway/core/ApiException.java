@@ -45,8 +45,7 @@ public final class ApiException extends RuntimeException {
             case VALIDATION_FAILED -> new ApiException(422, "Validation error in JSON body: " + text);
             case UNKNOWN_VECTOR -> new ApiException(400, "Wrong input: " + ErrorPhrases.unknownVector(text));
             case DIMENSION_MISMATCH -> new ApiException(400, "Wrong input: " + ErrorPhrases.wrongDimension(text));
-            case NOT_FINITE, PAYLOAD_TOO_LARGE, PAYLOAD_CONFLICT ->
-                new ApiException(400, "Wrong input: " + text);
+            case NOT_FINITE, PAYLOAD_TOO_LARGE, PAYLOAD_CONFLICT -> new ApiException(400, "Wrong input: " + text);
             case BAD_REQUEST,
                     INVALID_K,
                     INVALID_EF,
@@ -96,7 +95,9 @@ public final class ApiException extends RuntimeException {
     }
 
     private static ApiException tooManyRequests(GrapeException error, String text) {
-        int seconds = error.code() == ErrorCode.RATE_LIMITED ? RateLimiter.retryAfterSeconds(error).orElse(0) : 1;
+        int seconds = error.code() == ErrorCode.RATE_LIMITED
+                ? RateLimiter.retryAfterSeconds(error).orElse(0)
+                : 1;
         return isSafeToRepeat(error)
                 ? new ApiException(429, "Rate limiting exceeded: " + text, seconds)
                 : unavailable(text);

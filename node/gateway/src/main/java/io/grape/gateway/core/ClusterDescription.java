@@ -81,9 +81,11 @@ public final class ClusterDescription {
                 .filter(problem -> isStopped(problem.kind()))
                 .toList();
         if (stops.isEmpty()) {
-            thread.put("consensus_thread_status", "working").put("last_update", Instant.now().toString());
+            thread.put("consensus_thread_status", "working")
+                    .put("last_update", Instant.now().toString());
         } else {
-            thread.put("consensus_thread_status", "stopped_with_err").put("err", stops.getFirst().message());
+            thread.put("consensus_thread_status", "stopped_with_err")
+                    .put("err", stops.getFirst().message());
         }
         tree.putObject("message_send_failures");
         return tree;
@@ -105,7 +107,8 @@ public final class ClusterDescription {
             List<Integer> members = members(table, part.groupId());
             List<Integer> learners = view.learnersOf(part.groupId());
             for (int learner : learners) {
-                transfers.addObject()
+                transfers
+                        .addObject()
                         .put("shard_id", id)
                         .put("from", sender(part.groupId(), members))
                         .put("to", learner)

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  */
 final class ErrorPhrases {
     private static final Pattern COLLECTION = Pattern.compile("(?s)^collection ['\"](.*)['\"] does not exist; (.)(.*)");
-    private static final Pattern USED_NAME = Pattern.compile("(?s)^cannot create '(.*)', which already exists; (.)(.*)");
+    private static final Pattern USED_NAME =
+            Pattern.compile("(?s)^cannot create '(.*)', which already exists; (.)(.*)");
     private static final Pattern POINT = Pattern.compile("point ([0-9a-f-]+) ");
     private static final Pattern VECTOR = Pattern.compile("(?s)no vector named \"(.*?)\"; use one of");
     private static final Pattern DIMENSIONS = Pattern.compile("(?s) (\\d+) dimensions, but .* expects (\\d+)");

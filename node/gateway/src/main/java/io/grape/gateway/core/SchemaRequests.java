@@ -45,7 +45,9 @@ public final class SchemaRequests {
     /** Returns the members that an index was defined with; none if it was defined by the name of its type. */
     static ObjectNode givenParams(PayloadIndex index) {
         ObjectNode defaults = SchemaCodec.encodeIndex(PayloadIndex.of(index.type()));
-        index.options().path(PayloadIndex.EXPLICIT_DEFAULTS).valueStream()
+        index.options()
+                .path(PayloadIndex.EXPLICIT_DEFAULTS)
+                .valueStream()
                 .filter(JsonNode::isString)
                 .forEach(name -> defaults.remove(name.stringValue()));
         ObjectNode params = SchemaCodec.encodeIndex(index);

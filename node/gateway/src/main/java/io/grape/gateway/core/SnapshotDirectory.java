@@ -204,7 +204,8 @@ final class SnapshotDirectory {
 
     /** The real path also differs if the file system ignores case, and the folder is that of another collection. */
     private static Path requireDirect(Path path) throws IOException {
-        if (Files.isSymbolicLink(path) || (Files.isDirectory(path) && !path.toRealPath().equals(path))) {
+        if (Files.isSymbolicLink(path)
+                || (Files.isDirectory(path) && !path.toRealPath().equals(path))) {
             throw new ApiException(
                     403,
                     "Forbidden: " + Checks.quote(nameOf(path)) + " in the snapshot directory leads to another path;"

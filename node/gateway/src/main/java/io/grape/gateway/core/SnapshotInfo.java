@@ -11,4 +11,5 @@ import org.jspecify.annotations.Nullable;
  * @param created when the file was last written
  * @param checksum SHA-256 in hexadecimal, or null for a file that was copied into the directory
  */
-public record SnapshotInfo(String name, long bytes, Instant created, @Nullable String checksum) {}
+public record SnapshotInfo(
+        String name, long bytes, Instant created, @Nullable String checksum) {}

@@ -73,7 +73,8 @@ public final class SnapshotOperations {
     /** Resolves a name or alias; throws unless the caller may access the collection. */
     static SnapshotOperations of(Backend backend, Principal caller, GrapeClient client, String name) {
         Names.checkCollection(name);
-        String collection = client.findCollection(name).map(CollectionInfo::name).orElse(name);
+        String collection =
+                client.findCollection(name).map(CollectionInfo::name).orElse(name);
         var operations = new SnapshotOperations(backend, caller, client, collection);
         operations.requireScope(collection);
         return operations;
@@ -107,7 +108,8 @@ public final class SnapshotOperations {
 
     /** Opens a snapshot, which the caller must close; throws with 404 if it does not exist. */
     public FileChannel download(String name) {
-        FileChannel file = run(directory -> open(find(directory, new SnapshotDirectory.Location(collection, name), 404)));
+        FileChannel file =
+                run(directory -> open(find(directory, new SnapshotDirectory.Location(collection, name), 404)));
         backend.host().onSnapshotOperation(caller, "DOWNLOAD_SNAPSHOT", collection + "/" + name);
         return file;
     }
@@ -186,7 +188,8 @@ public final class SnapshotOperations {
             CollectionSnapshot snapshot = CollectionSnapshot.read(file);
             requireScope(snapshot.source().name());
             client.findCollection(collection)
-                    .ifPresent(existing -> checkReplaceable(existing, snapshot.source().schema(), options));
+                    .ifPresent(existing ->
+                            checkReplaceable(existing, snapshot.source().schema(), options));
             snapshot.restore(client, collection, "node " + backend.host().nodeId(), caller.isScoped());
         }
     }

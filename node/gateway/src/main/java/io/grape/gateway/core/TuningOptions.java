@@ -45,12 +45,8 @@ public final class TuningOptions {
                             + " is turbo4, which applies only to dense vectors; use float32, float16 or uint8");
                 }
             }
-            case "params", "dense",
-                    "payload",
-                    "hnsw_config",
-                    "wal_config",
-                    "optimizers_config",
-                    "optimizer_config" -> checkMembers(in);
+            case "params", "dense", "payload", "hnsw_config", "wal_config", "optimizers_config", "optimizer_config" ->
+                checkMembers(in);
             case "field_schema" -> checkIndex(in);
             case "quantization_config", "quantization" -> checkQuantization(in);
             case "on_disk",

@@ -16,8 +16,8 @@ record Authorization(Backend backend, Role required) implements ServerIntercepto
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The services that a key limited to some collections may call. */
-    private static final List<String> COLLECTION_SERVICES =
-            List.of("qdrant.Collections/", "qdrant.Points/", "grape.v1.Updates/", "grape.v1.Expiry/", "grpc.reflection.");
+    private static final List<String> COLLECTION_SERVICES = List.of(
+            "qdrant.Collections/", "qdrant.Points/", "grape.v1.Updates/", "grape.v1.Expiry/", "grpc.reflection.");
 
     private static final List<String> COLLECTION_METHODS =
             List.of("qdrant.Snapshots/Create", "qdrant.Snapshots/List", "qdrant.Snapshots/Delete");
@@ -31,8 +31,8 @@ record Authorization(Backend backend, Role required) implements ServerIntercepto
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         try {
             String method = call.getMethodDescriptor().getFullMethodName();
-            boolean allowsScopedKeys = COLLECTION_SERVICES.stream().anyMatch(method::startsWith)
-                    || COLLECTION_METHODS.contains(method);
+            boolean allowsScopedKeys =
+                    COLLECTION_SERVICES.stream().anyMatch(method::startsWith) || COLLECTION_METHODS.contains(method);
             backend.authorize(key(headers), required, allowsScopedKeys, method);
         } catch (ApiException ex) {
             Failures.close(call, ex);

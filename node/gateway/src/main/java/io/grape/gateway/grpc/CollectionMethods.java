@@ -79,9 +79,7 @@ final class CollectionMethods {
 
     private static void create(RpcCall call) {
         Names.checkCollection(call.collectionName());
-        call.operations()
-                .client()
-                .createNewCollection(call.collectionName(), SchemaRequests.collection(call.body()));
+        call.operations().client().createNewCollection(call.collectionName(), SchemaRequests.collection(call.body()));
         call.result(true);
     }
 

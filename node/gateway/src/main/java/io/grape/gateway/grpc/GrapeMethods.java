@@ -49,7 +49,11 @@ final class GrapeMethods {
                                 .ifVersion(call.get("if_version").integer())),
                 update("Increment", call -> UpdateRequests.decode("increment", call.arguments())),
                 update("Append", call -> UpdateRequests.decode("append", call.arguments())),
-                rpc("Expiry", "Get", Role.READ, call -> replyExpiry(call, call.collection().describe())),
+                rpc(
+                        "Expiry",
+                        "Get",
+                        Role.READ,
+                        call -> replyExpiry(call, call.collection().describe())),
                 rpc("Expiry", "Set", Role.ADMIN, GrapeMethods::setExpiry),
                 report("GetState", Role.READ, AdminService::cluster),
                 report("ListMembers", Role.READ, admin -> Map.of("members", admin.members())),
@@ -77,7 +81,8 @@ final class GrapeMethods {
     }
 
     private static void setExpiry(RpcCall call) {
-        SchemaChange change = new SchemaChange.SetExpiry(call.get("expiry_field").orNull(Input::path));
+        SchemaChange change =
+                new SchemaChange.SetExpiry(call.get("expiry_field").orNull(Input::path));
         replyExpiry(call, call.collection().alter(List.of(change)));
     }
 

@@ -178,7 +178,8 @@ final class PointMessages {
             output.setIndices(indices);
             return;
         }
-        float[][] rows = vector instanceof Vector.Multi multi ? multi.rows() : new float[][] {((Vector.Dense) vector).values()};
+        float[][] rows =
+                vector instanceof Vector.Multi multi ? multi.rows() : new float[][] {((Vector.Dense) vector).values()};
         for (float[] row : rows) {
             for (float component : row) {
                 output.addData(component);

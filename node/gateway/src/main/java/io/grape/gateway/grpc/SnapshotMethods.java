@@ -3,8 +3,8 @@ package io.grape.gateway.grpc;
 import com.google.protobuf.Timestamp;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.SnapshotInfo;
-import io.grape.gateway.core.SnapshotOperations;
 import io.grape.gateway.core.SnapshotJobs;
+import io.grape.gateway.core.SnapshotOperations;
 import io.qdrant.client.grpc.SnapshotsGrpc;
 import io.qdrant.client.grpc.SnapshotsService.SnapshotDescription;
 import java.util.List;
@@ -21,7 +21,9 @@ final class SnapshotMethods {
     }
 
     private static void create(RpcCall call) {
-        call.reply("snapshot_description", describe(SnapshotJobs.await(snapshots(call).create())));
+        call.reply(
+                "snapshot_description",
+                describe(SnapshotJobs.await(snapshots(call).create())));
     }
 
     private static void list(RpcCall call) {
@@ -41,7 +43,8 @@ final class SnapshotMethods {
     private static SnapshotDescription describe(SnapshotInfo snapshot) {
         SnapshotDescription.Builder description = SnapshotDescription.newBuilder()
                 .setName(snapshot.name())
-                .setCreationTime(Timestamp.newBuilder().setSeconds(snapshot.created().getEpochSecond()))
+                .setCreationTime(
+                        Timestamp.newBuilder().setSeconds(snapshot.created().getEpochSecond()))
                 .setSize(snapshot.bytes());
         String checksum = snapshot.checksum();
         if (checksum != null) {

@@ -71,7 +71,8 @@ final class BrowserPolicy {
             throw new ApiException(
                     403,
                     "Forbidden: the origin " + Checks.quote(origin) + " differs from the host "
-                            + Checks.quote(authority) + "; add it to http.allowed-origins, or call Grape from a server");
+                            + Checks.quote(authority)
+                            + "; add it to http.allowed-origins, or call Grape from a server");
         }
         int colon = authority.lastIndexOf(':');
         String host = (colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority)

@@ -305,7 +305,8 @@ final class Dispatcher extends Handler.Abstract {
             // Without a size limit, a small compressed body could fill the disk.
             String encoding = request.getHeaders().get(HttpHeader.CONTENT_ENCODING);
             if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
-                throw new ApiException(415, "Payload error: an upload cannot have a content encoding; send it as it is");
+                throw new ApiException(
+                        415, "Payload error: an upload cannot have a content encoding; send it as it is");
             }
             String type = Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.CONTENT_TYPE), "");
             slowClients.start(connection);

@@ -28,8 +28,16 @@ final class ClusterRoutes {
 
     List<Route> all() {
         return List.of(
-                route("GET", "/cluster", Role.READ, call -> call.operations().cluster().status()),
-                route("GET", COLLECTION + "/cluster", Role.READ, call -> call.operations().cluster().of(call.name())),
+                route(
+                        "GET",
+                        "/cluster",
+                        Role.READ,
+                        call -> call.operations().cluster().status()),
+                route(
+                        "GET",
+                        COLLECTION + "/cluster",
+                        Role.READ,
+                        call -> call.operations().cluster().of(call.name())),
                 route("GET", "/telemetry", Role.READ, this::telemetry));
     }
 
@@ -40,7 +48,8 @@ final class ClusterRoutes {
                 .put("version", Backend.QDRANT_VERSION)
                 .put("grape_version", host.version())
                 .put("startup", startup.toString());
-        tree.putObject("collections").put("number_of_collections", call.client().listCollections().size());
+        tree.putObject("collections")
+                .put("number_of_collections", call.client().listCollections().size());
         tree.putObject("cluster").put("enabled", call.operations().cluster().isDistributed());
         return tree;
     }

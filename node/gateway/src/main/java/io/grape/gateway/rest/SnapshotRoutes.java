@@ -5,8 +5,8 @@ import static io.grape.gateway.rest.RestCall.COLLECTION;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.SnapshotInfo;
-import io.grape.gateway.core.SnapshotOperations;
 import io.grape.gateway.core.SnapshotJobs;
+import io.grape.gateway.core.SnapshotOperations;
 import io.grape.gateway.http.Call;
 import io.grape.gateway.http.Reply;
 import io.grape.gateway.http.Route;
@@ -64,7 +64,8 @@ final class SnapshotRoutes {
             Future<T> job = start.apply(call, snapshots(call));
             boolean waits = !"false".equals(call.query("wait"));
             ObjectNode body = waits
-                    ? Trees.object("result", encoder.apply(SnapshotJobs.await(job))).put("status", "ok")
+                    ? Trees.object("result", encoder.apply(SnapshotJobs.await(job)))
+                            .put("status", "ok")
                     : Trees.object().put("status", "accepted");
             return Reply.json(waits ? 200 : 202, body.put("time", call.elapsedSeconds()));
         });
@@ -84,7 +85,9 @@ final class SnapshotRoutes {
         body.allowOnly("location", "priority", "checksum", "api_key");
         return snapshots.recover(
                 body.get("location").string(),
-                options(body.get("checksum").orNull(Input::string), body.get("priority").orNull(Input::string)));
+                options(
+                        body.get("checksum").orNull(Input::string),
+                        body.get("priority").orNull(Input::string)));
     }
 
     private static Future<Boolean> delete(Call call, SnapshotOperations snapshots) {
@@ -113,9 +116,12 @@ final class SnapshotRoutes {
         FileChannel file = snapshots(call).download(name);
         try {
             Map<String, String> headers = Map.of(
-                    "Content-Type", "application/octet-stream",
-                    "Content-Length", Long.toString(file.size()),
-                    "Content-Disposition", "attachment; filename=\"" + name + "\"");
+                    "Content-Type",
+                    "application/octet-stream",
+                    "Content-Length",
+                    Long.toString(file.size()),
+                    "Content-Disposition",
+                    "attachment; filename=\"" + name + "\"");
             return new Reply(200, headers, out -> {
                 try (InputStream in = Channels.newInputStream(file)) {
                     in.transferTo(out);

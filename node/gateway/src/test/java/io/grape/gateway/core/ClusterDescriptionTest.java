@@ -26,13 +26,19 @@ class ClusterDescriptionTest {
 
     @Test
     void takesNoTokensFromTheReadRateLimit() {
-        send("PUT", "described-a", "{'sharding_method':'custom','strict_mode_config':{'enabled':true,'read_rate_limit':1}}");
+        send(
+                "PUT",
+                "described-a",
+                "{'sharding_method':'custom','strict_mode_config':{'enabled':true,'read_rate_limit':1}}");
         send("PUT", "described-a/shards", "{'shard_key':1}");
         send("PUT", "described-a/shards", "{'shard_key':2}");
         send("PUT", "described-a/points", "{'shard_key':1,'points':[{'id':1,'vector':{}}]}");
 
         JsonNode info = send("GET", "described-a/cluster", "");
-        assertThat(info.findValues("points_count").stream().mapToInt(JsonNode::asInt).sum()).isEqualTo(1);
+        assertThat(info.findValues("points_count").stream()
+                        .mapToInt(JsonNode::asInt)
+                        .sum())
+                .isEqualTo(1);
         send("POST", "described-a/points/count", "{}");
     }
 
@@ -55,9 +61,15 @@ class ClusterDescriptionTest {
                 return List.of(7);
             }
         };
-        try (GrapeClient client = GrapeClient.connect(cluster.node(0).clientConfig().build())) {
-            assertThat(new ClusterDescription(client, 0, growing).of("described-b").toString().replace('"', '\''))
-                    .contains("{'shard_id':0,'peer_id':7,'state':'Partial'}", "{'shard_id':0,'from':0,'to':7,'sync':true}");
+        try (GrapeClient client =
+                GrapeClient.connect(cluster.node(0).clientConfig().build())) {
+            assertThat(new ClusterDescription(client, 0, growing)
+                            .of("described-b")
+                            .toString()
+                            .replace('"', '\''))
+                    .contains(
+                            "{'shard_id':0,'peer_id':7,'state':'Partial'}",
+                            "{'shard_id':0,'from':0,'to':7,'sync':true}");
         }
     }
 }

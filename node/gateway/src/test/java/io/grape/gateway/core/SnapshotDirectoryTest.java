@@ -26,12 +26,15 @@ class SnapshotDirectoryTest {
     }
 
     private String publish(String collection) throws IOException {
-        return directory.publish(directory.createTemporary(), collection, 3, Instant.EPOCH).name();
+        return directory
+                .publish(directory.createTemporary(), collection, 3, Instant.EPOCH)
+                .name();
     }
 
     private static void assertFails(int status, ThrowingCallable action) {
         assertThatThrownBy(action)
-                .isInstanceOfSatisfying(ApiException.class, ex -> assertThat(ex.status()).isEqualTo(status));
+                .isInstanceOfSatisfying(
+                        ApiException.class, ex -> assertThat(ex.status()).isEqualTo(status));
     }
 
     @Test
@@ -43,7 +46,10 @@ class SnapshotDirectoryTest {
     @Test
     void everyCollectionHasItsOwnFolderInsideTheDirectory() throws IOException {
         for (String collection : List.of("..", ".", ".tmp", "a\nb", "語".repeat(255), "a".repeat(128))) {
-            assertThat(directory.find(new Location(collection, publish(collection))).getParent()).hasParent(root);
+            assertThat(directory
+                            .find(new Location(collection, publish(collection)))
+                            .getParent())
+                    .hasParent(root);
             assertThat(directory.list(collection)).hasSize(1);
         }
     }

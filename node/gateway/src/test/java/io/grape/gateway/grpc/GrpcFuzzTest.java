@@ -65,7 +65,9 @@ class GrpcFuzzTest {
                                     Status.Code.UNKNOWN,
                                     Status.Code.UNAVAILABLE,
                                     Status.Code.CANCELLED);
-                    assertThat(status.toString()).as("record text, seed " + SEED).doesNotContainPattern("[A-Z]\\w+\\[\\w+=");
+                    assertThat(status.toString())
+                            .as("record text, seed " + SEED)
+                            .doesNotContainPattern("[A-Z]\\w+\\[\\w+=");
                     counts.merge(status.getCode(), 1, Integer::sum);
                 }
             }

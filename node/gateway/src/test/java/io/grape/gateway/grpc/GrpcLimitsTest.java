@@ -164,8 +164,8 @@ class GrpcLimitsTest {
     @Test
     void occupiedPortIsReported() {
         int port = TestCluster.shared().gateway(0).grpcPort();
-        GatewaySettings settings =
-                new GatewaySettings("127.0.0.1", 0, port, null, false, List.of(), List.of(), GatewaySettings.Limits.defaults());
+        GatewaySettings settings = new GatewaySettings(
+                "127.0.0.1", 0, port, null, false, List.of(), List.of(), GatewaySettings.Limits.defaults());
 
         assertThatThrownBy(() -> Gateway.start(settings, TestCluster.shared().host(0)))
                 .hasMessageContainingAll(":" + port, "--grpc-port");

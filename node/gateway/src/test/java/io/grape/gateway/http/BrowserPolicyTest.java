@@ -12,7 +12,8 @@ class BrowserPolicyTest {
     @ValueSource(strings = {"grape", "printer.local", "grape.default.svc"})
     void localNetworkNamesNeedInsecureMode(String name) {
         GatewaySettings local = GatewaySettings.loopback();
-        GatewaySettings open = new GatewaySettings("0.0.0.0", 0, 0, null, true, local.allowedHosts(), local.allowedOrigins(), local.limits());
+        GatewaySettings open = new GatewaySettings(
+                "0.0.0.0", 0, 0, null, true, local.allowedHosts(), local.allowedOrigins(), local.limits());
 
         assertThatThrownBy(() -> new BrowserPolicy(local, false).check(name + ":6333", null))
                 .hasMessageContaining("http.allowed-hosts");

@@ -28,15 +28,16 @@ class FormFileTest {
     void contentIsExactWhereverTheBodyIsSplit() throws IOException {
         for (int padding = FormFile.CHUNK_BYTES - 100; padding < FormFile.CHUNK_BYTES; padding++) {
             String content = "x".repeat(padding) + "\r\r\n--en\n\n-\0\r}";
-            assertThat(copy(TYPE, part("file", content) + part("other", "y") + LAST)).isEqualTo(content);
+            assertThat(copy(TYPE, part("file", content) + part("other", "y") + LAST))
+                    .isEqualTo(content);
         }
     }
 
     @Test
     void incompleteAndAmbiguousFormsAreRejected() {
         String file = part("file", "x");
-        for (String body :
-                List.of("", file, file + file + LAST, part("other", "x") + LAST, part("n".repeat(9000), "") + file + LAST)) {
+        for (String body : List.of(
+                "", file, file + file + LAST, part("other", "x") + LAST, part("n".repeat(9000), "") + file + LAST)) {
             assertThatThrownBy(() -> copy(TYPE, body)).hasMessageStartingWith("Payload error");
         }
         assertThatThrownBy(() -> copy("", file + LAST)).hasMessageContaining("content type");

@@ -125,8 +125,7 @@ public final class NodeConfigFile {
      * @param environment variables; those that start with {@code GRAPE_} and a section name must match a key
      */
     public static NodeConfig parse(String yaml, Path baseDirectory, Map<String, String> environment) {
-        return new NodeConfigFile(sections(yaml, environment), baseDirectory, environment)
-                .build(DEFAULT_ENDPOINT);
+        return new NodeConfigFile(sections(yaml, environment), baseDirectory, environment).build(DEFAULT_ENDPOINT);
     }
 
     static Map<String, Map<String, @Nullable Object>> sections(String yaml, Map<String, String> environment) {

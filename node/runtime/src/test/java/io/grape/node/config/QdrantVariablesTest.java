@@ -58,7 +58,8 @@ class QdrantVariablesTest {
                 .noneMatch(warning -> warning.contains("secret"))
                 .map(warning -> warning.substring(0, warning.indexOf(' ')))
                 .containsExactly("QDRANT__SERVICE__ALT_API_KEY", ServerKey.QDRANT_VARIABLE, QdrantVariables.HTTP_PORT);
-        assertThat(QdrantVariables.warnings(parse("http: {enabled: false}"), environment)).hasSize(4);
+        assertThat(QdrantVariables.warnings(parse("http: {enabled: false}"), environment))
+                .hasSize(4);
     }
 
     @Test

@@ -108,7 +108,10 @@ final class RequestDispatcher {
         this.admission = new AdmissionQueue(
                 context.admission(),
                 (update, group) -> strictWrites.checkUpdate(
-                        update, group, updateValidator.validate(update, group.data(), groups.dataGroups().size())),
+                        update,
+                        group,
+                        updateValidator.validate(
+                                update, group.data(), groups.dataGroups().size())),
                 this::offerWrite,
                 replies);
         this.inlineHandlers = InlineHandlers.create(

@@ -62,8 +62,10 @@ public final class ServerKey {
             throw invalid(variable, "is empty; set it to a key, or unset it");
         }
         if (key.length() > Authenticator.MAX_CREDENTIALS_LENGTH) {
-            throw invalid(variable, "has " + key.length() + " characters, but the limit is "
-                    + Authenticator.MAX_CREDENTIALS_LENGTH + "; choose a shorter key");
+            throw invalid(
+                    variable,
+                    "has " + key.length() + " characters, but the limit is " + Authenticator.MAX_CREDENTIALS_LENGTH
+                            + "; choose a shorter key");
         }
         if (!key.matches("\\p{Print}+")) {
             throw invalid(variable, "has a character that gRPC headers cannot carry; use only printable ASCII");
@@ -78,7 +80,10 @@ public final class ServerKey {
     /** Returns the credentials that a client presents for the strongest key in an environment, or none. */
     public static byte[] credentials(Map<String, String> environment) {
         String readOnly = environment.getOrDefault(QDRANT_READ_ONLY_VARIABLE, "");
-        return environment.getOrDefault(adminVariable(environment), readOnly).strip().getBytes(StandardCharsets.UTF_8);
+        return environment
+                .getOrDefault(adminVariable(environment), readOnly)
+                .strip()
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** Compares in a time that depends only on the length of the credentials. */
@@ -100,7 +105,9 @@ public final class ServerKey {
 
             @Override
             public boolean isValid(Principal principal) {
-                return principal.equals(PRINCIPAL) || principal.equals(READER) || (others != null && others.isValid(principal));
+                return principal.equals(PRINCIPAL)
+                        || principal.equals(READER)
+                        || (others != null && others.isValid(principal));
             }
 
             @Override

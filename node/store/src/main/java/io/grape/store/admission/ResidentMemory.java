@@ -62,7 +62,9 @@ final class ResidentMemory {
     private long usedBytes() {
         try {
             Matcher kib = ANONYMOUS_KIB.matcher(Files.readString(statusFile, StandardCharsets.ISO_8859_1));
-            return kib.find() ? Long.parseLong(kib.group(1)) << 10 : Runtime.getRuntime().totalMemory();
+            return kib.find()
+                    ? Long.parseLong(kib.group(1)) << 10
+                    : Runtime.getRuntime().totalMemory();
         } catch (IOException notLinux) {
             return Runtime.getRuntime().totalMemory();
         }

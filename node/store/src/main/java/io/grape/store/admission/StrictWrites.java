@@ -68,7 +68,8 @@ public final class StrictWrites {
         lastWriteNs = nowNs;
         Operation operation = request.operation();
         // A restore must succeed whatever the limits in the backup, and an administrator could lift them anyway.
-        if (operation == Operation.IMPORT_ROWS && callers.apply(request.sessionId()).role() != Role.ADMIN) {
+        if (operation == Operation.IMPORT_ROWS
+                && callers.apply(request.sessionId()).role() != Role.ADMIN) {
             return request.reject(
                     ErrorCode.STRICT_MODE_VIOLATION,
                     "strict mode cannot check rows in their stored form; upsert the points, or use an admin key");
@@ -192,7 +193,10 @@ public final class StrictWrites {
                 case MAX_COLLECTION_VECTOR_SIZE_BYTES -> local.store().vectorBytes();
                 case MAX_COLLECTION_PAYLOAD_SIZE_BYTES -> local.store().payloadBytes();
                 // Each key has a row that is not a point.
-                default -> hasKeys ? VisiblePoints.count(data, local.id(), WorkMeter.UNLIMITED) : local.store().size();
+                default ->
+                    hasKeys
+                            ? VisiblePoints.count(data, local.id(), WorkMeter.UNLIMITED)
+                            : local.store().size();
             };
         }
         return hasKeys || shards == 0 ? used : used * groups.router().table().shardCount() / shards;
@@ -207,8 +211,10 @@ public final class StrictWrites {
         }
         List<Update> sample = byFilter.subList(0, Math.min(byFilter.size(), MAX_ESTIMATED_FILTERS));
         try (StoreView view = collection.store().newView();
-                PayloadSearcher searcher =
-                        collection.store().payloadIndex().searcher(view.begin(), collection.schema(), WorkMeter.UNLIMITED)) {
+                PayloadSearcher searcher = collection
+                        .store()
+                        .payloadIndex()
+                        .searcher(view.begin(), collection.schema(), WorkMeter.UNLIMITED)) {
             long matches = 0;
             for (Update operation : sample) {
                 ShardKey key = Updates.onlyShardKey(operation);

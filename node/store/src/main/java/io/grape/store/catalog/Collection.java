@@ -30,7 +30,8 @@ public final class Collection extends CollectionDescriptor {
         VectorColumn vector = definition.schema().denseDefault();
         this.defaultVector = vector;
         this.defaultColumn = vector == null ? null : WireConversions.column(vector);
-        this.nameHashes = LongStream.concat(LongStream.of(0), definition.names().stream().mapToLong(Names::hash))
+        this.nameHashes = LongStream.concat(
+                        LongStream.of(0), definition.names().stream().mapToLong(Names::hash))
                 .map(hash -> StrictMode.requestHash(hash, definition.schema()))
                 .sorted()
                 .toArray();

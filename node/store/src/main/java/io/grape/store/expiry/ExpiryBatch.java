@@ -41,7 +41,8 @@ public record ExpiryBatch(int collectionId, long schemaVersion, long nowMs, List
      * @param version the version that the leader read
      * @param identity its shard key and the application's id, or null in a collection without keys
      */
-    public record Expired(PointId storedId, long version, @Nullable KeyedId identity) {}
+    public record Expired(
+            PointId storedId, long version, @Nullable KeyedId identity) {}
 
     public ExpiryBatch {
         points = List.copyOf(points);
@@ -120,7 +121,8 @@ public record ExpiryBatch(int collectionId, long schemaVersion, long nowMs, List
             return List.of(Update.delete(Selector.ids(storedIds)));
         }
         List<Update> deletes = new ArrayList<>();
-        idsByKey.forEach((key, ids) -> deletes.add(Update.delete(Selector.ids(ids)).shardKey(key)));
+        idsByKey.forEach(
+                (key, ids) -> deletes.add(Update.delete(Selector.ids(ids)).shardKey(key)));
         return deletes;
     }
 }

@@ -115,10 +115,13 @@ public final class ExpiryScan {
         try (PayloadSearcher searcher =
                 collection.store().payloadIndex().searcher(view, collection.schema(), WorkMeter.UNLIMITED)) {
             long laterMs = nowMs + LOOKAHEAD_MS;
-            if (isUnchanged && searcher.candidates(ExpiryBatch.expiredAt(field, laterMs)).isEmpty()) {
+            if (isUnchanged
+                    && searcher.candidates(ExpiryBatch.expiredAt(field, laterMs))
+                            .isEmpty()) {
                 quietUntilMs = laterMs;
             } else {
-                candidates = searcher.candidates(ExpiryBatch.expiredAt(field, nowMs)).getIntIterator();
+                candidates =
+                        searcher.candidates(ExpiryBatch.expiredAt(field, nowMs)).getIntIterator();
             }
         }
     }

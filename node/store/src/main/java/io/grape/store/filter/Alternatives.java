@@ -74,14 +74,17 @@ public final class Alternatives {
         List<Filter> merged = new ArrayList<>();
         for (Filter filter : alternatives) {
             if (filter instanceof Filter.Match match) {
-                byTypeAndPath.computeIfAbsent(typeAndPath(match), _ -> new ArrayList<>()).add(match);
+                byTypeAndPath
+                        .computeIfAbsent(typeAndPath(match), _ -> new ArrayList<>())
+                        .add(match);
             } else {
                 merged.add(filter);
             }
         }
         for (List<Filter.Match> matches : byTypeAndPath.values()) {
             PayloadPath path = matches.getFirst().path();
-            List<Object> values = matches.stream().map(Filter.Match::value).distinct().toList();
+            List<Object> values =
+                    matches.stream().map(Filter.Match::value).distinct().toList();
             if (values.getFirst() instanceof Boolean) {
                 values.forEach(value -> merged.add(new Filter.Match(path, value)));
             } else {

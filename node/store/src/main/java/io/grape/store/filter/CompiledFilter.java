@@ -250,9 +250,10 @@ public final class CompiledFilter {
         ValueRules rules = rulesFor(branch.first(), scope);
         // Several spellings of a UUID have one key.
         Map<Object, List<Filter>> remainders = new HashMap<>();
-        branch.remainders().forEach((operand, filters) -> remainders
-                .computeIfAbsent(rules.operandKey(operand), _ -> new ArrayList<>(1))
-                .addAll(filters));
+        branch.remainders()
+                .forEach((operand, filters) -> remainders
+                        .computeIfAbsent(rules.operandKey(operand), _ -> new ArrayList<>(1))
+                        .addAll(filters));
         Map<Object, Predicate<Subject>> tests = new HashMap<>();
         factoredEqualities++;
         remainders.forEach((key, filters) -> tests.put(key, anyOf(filters, scope)));

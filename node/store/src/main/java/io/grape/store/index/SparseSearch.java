@@ -48,7 +48,11 @@ final class SparseSearch {
     SparseStatistics statistics(int[] indices, VisibleRows visible) throws IOException {
         return visible.areFew()
                 ? count(indices, new RoaringBitmap(), visible.rows(), false)
-                : count(indices, visible.retain(view.currentRows()), visible.retain(view.staleRows()), visible.isEveryPoint());
+                : count(
+                        indices,
+                        visible.retain(view.currentRows()),
+                        visible.retain(view.staleRows()),
+                        visible.isEveryPoint());
     }
 
     /** Counts within the given live rows. */

@@ -22,13 +22,23 @@ final class StrictReads {
         StrictLimits limits = collection.strictLimits();
         if (limits != null) {
             stages.forEach(limits.rules()::checkStage);
-            admit(request, collection, meter, stages.stream().mapToLong(ReadCost::of).sum());
+            admit(
+                    request,
+                    collection,
+                    meter,
+                    stages.stream().mapToLong(ReadCost::of).sum());
         }
     }
 
     @HotPath
     static void admitSearches(
-            RequestView request, Collection collection, ReadMeter meter, int queries, int k, int ef, BooleanType exact) {
+            RequestView request,
+            Collection collection,
+            ReadMeter meter,
+            int queries,
+            int k,
+            int ef,
+            BooleanType exact) {
         StrictLimits limits = collection.strictLimits();
         if (limits == null) {
             return;

@@ -167,7 +167,8 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             if (entry != null && state.featureVersion() >= FeatureVersion.RELEASE_0_3) {
                 CatalogCost.checkValues(state.catalog(), entry);
             } else if (entry != null
-                    && entry.changed().stream().anyMatch(changed -> changed.schema().options().has(StrictMode.OPTION))) {
+                    && entry.changed().stream()
+                            .anyMatch(changed -> changed.schema().options().has(StrictMode.OPTION))) {
                 // Release 0.2.0 rejects the option as unknown.
                 throw ModelException.malformed("strict mode is not supported; remove " + StrictMode.OPTION);
             }

@@ -41,9 +41,13 @@ class ManyAlternativesTest {
     @ValueSource(longs = {1, 2, 3})
     void disjunctionMatchesWhatItsAlternativesMatch(long seed, @TempDir Path directory) {
         Random random = new Random(seed);
-        List<Filter> alternatives = Stream.generate(() -> alternative(random)).limit(400).toList();
-        List<CompiledFilter> separate = alternatives.stream().map(one -> CompiledFilter.compile(one, SCHEMA)).toList();
-        List<JsonNode> payloads = Stream.generate(() -> payload(random)).limit(300).toList();
+        List<Filter> alternatives =
+                Stream.generate(() -> alternative(random)).limit(400).toList();
+        List<CompiledFilter> separate = alternatives.stream()
+                .map(one -> CompiledFilter.compile(one, SCHEMA))
+                .toList();
+        List<JsonNode> payloads =
+                Stream.generate(() -> payload(random)).limit(300).toList();
         int[] expected = IntStream.range(0, payloads.size())
                 .filter(row -> separate.stream().anyMatch(one -> test(one, payloads.get(row), WorkMeter.UNLIMITED)))
                 .toArray();
@@ -57,7 +61,9 @@ class ManyAlternativesTest {
             fixture.store.publish();
             fixture.task.run();
             assertThat(rows(fixture, filter)).isEqualTo(expected);
-            assertThat(rows(fixture, Filter.not(filter))).hasSize(payloads.size() - expected.length).doesNotContain(expected);
+            assertThat(rows(fixture, Filter.not(filter)))
+                    .hasSize(payloads.size() - expected.length)
+                    .doesNotContain(expected);
         }
     }
 
@@ -76,9 +82,11 @@ class ManyAlternativesTest {
 
     private static long workOnLastFile(int count) {
         String digits = digits(count - 1);
-        JsonNode payload = Payloads.of(Map.of("path", digits.chars().mapToObj(Character::toString).toList()));
+        JsonNode payload = Payloads.of(
+                Map.of("path", digits.chars().mapToObj(Character::toString).toList()));
         AtomicLong work = new AtomicLong();
-        assertThat(test(CompiledFilter.compile(files(count), SCHEMA), payload, work::addAndGet)).isTrue();
+        assertThat(test(CompiledFilter.compile(files(count), SCHEMA), payload, work::addAndGet))
+                .isTrue();
         return work.get();
     }
 
@@ -116,7 +124,9 @@ class ManyAlternativesTest {
     }
 
     private static Object oneOrMany(Random random, Supplier<Object> value) {
-        return random.nextBoolean() ? value.get() : Stream.generate(value).limit(random.nextInt(50)).toList();
+        return random.nextBoolean()
+                ? value.get()
+                : Stream.generate(value).limit(random.nextInt(50)).toList();
     }
 
     private static String uuid(Random random) {

@@ -46,12 +46,14 @@ class ListCollectionsHandlerTest {
                 .options(StrictMode.enabled(true).toOptions());
         try (var replica = new StateMachineFixture(directory, 4)) {
             var activate = new ActivateFeatureVersionEncoder().wrapAndApplyHeader(buffer, 0, header);
-            replica.apply(buffer, activate.featureVersion(FeatureVersion.RELEASE_0_3).limit());
+            replica.apply(
+                    buffer, activate.featureVersion(FeatureVersion.RELEASE_0_3).limit());
             replica.apply(new Requests().create(1, 1, "c", schema));
             var group = new HostedGroup(HostedGroups.METADATA, replica.machine, replica::index, new GroupStatus());
 
             // The log's decoder keeps the rules of release 0.2.0.
-            CollectionSchema old = LogDecoder.schema(list(group, "", SCHEMA_VERSION_OF_0_2), FeatureVersion.MAINTENANCE);
+            CollectionSchema old =
+                    LogDecoder.schema(list(group, "", SCHEMA_VERSION_OF_0_2), FeatureVersion.MAINTENANCE);
             assertThat(old.column("v").spec().datatype()).isEqualTo(Datatype.FLOAT16);
             assertThat(list(group, "c", SCHEMA_VERSION_OF_0_2)).contains("float16", StrictMode.OPTION);
             assertThat(list(group, "", MessageHeaderEncoder.SCHEMA_VERSION)).contains("turbo4", StrictMode.OPTION);
@@ -59,12 +61,16 @@ class ListCollectionsHandlerTest {
     }
 
     private String list(HostedGroup group, String name, int schemaVersion) {
-        int length = new ListCollectionsEncoder().wrapAndApplyHeader(buffer, 0, header).name(name).limit();
+        int length = new ListCollectionsEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .name(name)
+                .limit();
         header.version(schemaVersion);
         RequestView request = new RequestView();
         assertThat(request.tryWrap(buffer, 0, length)).isTrue();
         Node node = new Node();
-        assertThat(new ListCollectionsHandler(node).execute(request, group, node)).isEqualTo(ErrorCode.OK);
+        assertThat(new ListCollectionsHandler(node).execute(request, group, node))
+                .isEqualTo(ErrorCode.OK);
         return node.schema;
     }
 

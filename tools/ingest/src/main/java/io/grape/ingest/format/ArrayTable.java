@@ -47,11 +47,12 @@ final class ArrayTable implements Table {
         }
         List<NamedArray> matrices = named.isEmpty() && options.dataset() == null ? all : named;
         if (matrices.stream().map(NamedArray::rows).distinct().count() != 1) {
-            throw file.needsOption((matrices.isEmpty()
-                            ? "there is no dataset '" + wanted + "'"
-                            : "the matrices differ in length")
-                    + "; add one of "
-                    + all.stream().map(array -> Suggestions.option("--dataset", array.name())).toList());
+            throw file.needsOption(
+                    (matrices.isEmpty() ? "there is no dataset '" + wanted + "'" : "the matrices differ in length")
+                            + "; add one of "
+                            + all.stream()
+                                    .map(array -> Suggestions.option("--dataset", array.name()))
+                                    .toList());
         }
         requireMatrix(file, matrices.getFirst());
         List<NamedArray> columns = new ArrayList<>();

@@ -81,7 +81,9 @@ public final class Inputs {
                         ErrorCode.INVALID_CONFIGURATION,
                         other.path() + " and " + file.path() + " both start with the id " + file.leadingId()
                                 + "; use --generate-ids to keep every row, or "
-                                + Suggestions.option("--id-column", String.valueOf(file.mapping().idColumn()))
+                                + Suggestions.option(
+                                        "--id-column",
+                                        String.valueOf(file.mapping().idColumn()))
                                 + " to keep one row per id");
             }
         }
@@ -237,8 +239,7 @@ public final class Inputs {
                     .map(SourceFile::unread)
                     .filter(names -> !names.isEmpty())
                     .distinct()
-                    .forEach(names ->
-                            lines.add("  other datasets, not read: " + String.join(", ", names)));
+                    .forEach(names -> lines.add("  other datasets, not read: " + String.join(", ", names)));
         });
         skipped.forEach(note -> lines.add("Skipped " + note));
         return lines;

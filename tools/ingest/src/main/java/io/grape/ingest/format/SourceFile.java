@@ -81,10 +81,9 @@ record SourceFile(
                 Map<String, Object> partition = partition(name);
                 sample.forEach(row -> partition.forEach(row::putIfAbsent));
                 CollectionSchema schema = declared == null ? null : SchemaCodec.decode(Trees.fromJson(declared));
-                MappingOptions columns =
-                        format.hasWords() && sample.getFirst().containsKey(WordTable.WORD)
-                                ? withWordIds(options.columns())
-                                : options.columns();
+                MappingOptions columns = format.hasWords() && sample.getFirst().containsKey(WordTable.WORD)
+                        ? withWordIds(options.columns())
+                        : options.columns();
                 boolean hasExportedKeys = schema != null
                         && schema.sharding() == Sharding.BY_KEY
                         && !columns.droppedColumns().contains(ExportFile.SHARD_KEY);

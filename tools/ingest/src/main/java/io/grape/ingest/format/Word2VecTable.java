@@ -60,7 +60,9 @@ final class Word2VecTable implements Table {
         row++;
         Map<String, @Nullable Object> values = Table.row(VECTOR, ElementType.FLOAT32.readList(components));
         try {
-            values.put(WordTable.WORD, StandardCharsets.UTF_8.newDecoder().decode(word).toString());
+            values.put(
+                    WordTable.WORD,
+                    StandardCharsets.UTF_8.newDecoder().decode(word).toString());
         } catch (CharacterCodingException invalid) {
             throw new MappingException("the word is not UTF-8: " + invalid.getMessage());
         }

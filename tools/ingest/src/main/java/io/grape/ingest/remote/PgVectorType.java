@@ -29,7 +29,9 @@ enum PgVectorType {
             int[] indices = new int[buffer.getInt(Integer.BYTES)];
             float[] values = new float[indices.length];
             buffer.position(3 * Integer.BYTES).asIntBuffer().get(indices);
-            buffer.position(buffer.position() + indices.length * Integer.BYTES).asFloatBuffer().get(values);
+            buffer.position(buffer.position() + indices.length * Integer.BYTES)
+                    .asFloatBuffer()
+                    .get(values);
             return Vector.sparse(indices, values);
         }
         float[] components = new float[buffer.getShort(0)];

@@ -17,7 +17,14 @@ import java.sql.SQLException;
 record PostgresColumn(
         String name, String sql, String type, String vectorType, String sendFunction, int dimension, int keyPosition) {
     static PostgresColumn read(ResultSet row) throws SQLException {
-        return new PostgresColumn(row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getString(5), row.getInt(6), row.getInt(7));
+        return new PostgresColumn(
+                row.getString(1),
+                row.getString(2),
+                row.getString(3),
+                row.getString(4),
+                row.getString(5),
+                row.getInt(6),
+                row.getInt(7));
     }
 
     boolean isDense() {

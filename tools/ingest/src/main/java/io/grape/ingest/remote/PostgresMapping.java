@@ -89,9 +89,10 @@ final class PostgresMapping {
     List<String> describe() {
         List<String> lines = new ArrayList<>();
         lines.add("id       " + join(key, PostgresColumn::name));
-        vectors.forEach((name, column) ->
-                lines.add("vector   " + column.name() + " -> " + (name.isEmpty() ? "default vector" : "vector '" + name + "'")));
-        List<PostgresColumn> rest = fields.stream().filter(column -> !key.equals(List.of(column))).toList();
+        vectors.forEach((name, column) -> lines.add(
+                "vector   " + column.name() + " -> " + (name.isEmpty() ? "default vector" : "vector '" + name + "'")));
+        List<PostgresColumn> rest =
+                fields.stream().filter(column -> !key.equals(List.of(column))).toList();
         lines.add("payload  " + (rest.isEmpty() ? "none" : join(rest, PostgresColumn::name)));
         return lines;
     }

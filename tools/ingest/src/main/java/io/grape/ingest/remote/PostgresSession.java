@@ -47,7 +47,8 @@ final class PostgresSession implements AutoCloseable {
         if (!authority.contains("@") && url.toString().matches("[^=]*@.*")) {
             // The password ended the authority early, and would be reported as the port.
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "percent-encode /, ? and # in the source's user name and password");
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "percent-encode /, ? and # in the source's user name and password");
         }
         String location = "postgresql://" + authority.substring(authority.lastIndexOf('@') + 1) + "/"
                 + Objects.requireNonNullElse(url.getRawPath(), "").replaceFirst("^/", "");
@@ -83,7 +84,8 @@ final class PostgresSession implements AutoCloseable {
                 properties.setProperty("password", unescape(user[1]));
             }
         }
-        for (String parameter : Objects.requireNonNullElse(url.getRawQuery(), "").split("&", -1)) {
+        for (String parameter :
+                Objects.requireNonNullElse(url.getRawQuery(), "").split("&", -1)) {
             String[] pair = parameter.split("=", 2);
             if (!parameter.isEmpty()) {
                 properties.setProperty(pair[0], pair.length == 2 ? unescape(pair[1]) : "");

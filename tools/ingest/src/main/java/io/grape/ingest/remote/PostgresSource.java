@@ -75,20 +75,27 @@ public final class PostgresSource implements RemoteSource {
 
     @Override
     public List<String> names() {
-        return relations().stream().filter(Relation::isTable).map(Relation::name).toList();
+        return relations().stream()
+                .filter(Relation::isTable)
+                .map(Relation::name)
+                .toList();
     }
 
     private List<Relation> relations() {
-        return session.list(RELATIONS, row ->
-                new Relation(row.getString(1), row.getString(2), row.getString(3), row.getBoolean(4), row.getLong(5)));
+        return session.list(
+                RELATIONS,
+                row -> new Relation(
+                        row.getString(1), row.getString(2), row.getString(3), row.getBoolean(4), row.getLong(5)));
     }
 
     @Override
     public RemoteCollection open(String name) {
         Relation table = relations().stream()
-                .filter(relation -> relation.name().equals(name) || relation.qualifiedName().equals(name))
+                .filter(relation ->
+                        relation.name().equals(name) || relation.qualifiedName().equals(name))
                 .findFirst()
-                .orElseThrow(() -> invalid("there is no table '" + name + "' with a vector column; choose from " + names()));
+                .orElseThrow(
+                        () -> invalid("there is no table '" + name + "' with a vector column; choose from " + names()));
         List<PostgresColumn> columns = session.list(COLUMNS, PostgresColumn::read, table.sql());
         var mapping = new PostgresMapping(columns, key(table, columns));
         List<String> notes = new ArrayList<>(mapping.describe());
@@ -97,7 +104,9 @@ public final class PostgresSource implements RemoteSource {
             VectorSpec spec = spec(table, vector.getValue(), notes);
             schema = schema.withVector(vector.getKey(), spec);
         }
-        long rows = table.estimatedRows() > 0 ? table.estimatedRows() : session.number("SELECT count(*) FROM " + table.sql());
+        long rows = table.estimatedRows() > 0
+                ? table.estimatedRows()
+                : session.number("SELECT count(*) FROM " + table.sql());
         String identity = session.location() + " " + table.sql() + " " + mapping.describe() + " " + metric;
         var description = new RemoteCollection.Description(identity, schema, List.of(), List.of(), rows, notes);
         return new PostgresTable(session, table.sql(), mapping, description);
@@ -116,10 +125,12 @@ public final class PostgresSource implements RemoteSource {
         PostgresColumn id = columns.stream()
                 .filter(column -> column.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> invalid("table '" + table.name() + "' has no column '" + name + "' for ids" + remedy));
+                .orElseThrow(
+                        () -> invalid("table '" + table.name() + "' has no column '" + name + "' for ids" + remedy));
         long unusable = session.number("SELECT count(*) - count(DISTINCT " + id.sql() + ") FROM " + table.sql());
         if (unusable > 0) {
-            throw invalid("column '" + name + "' of '" + table.name() + "' is null or repeated in " + unusable + " rows" + remedy);
+            throw invalid("column '" + name + "' of '" + table.name() + "' is null or repeated in " + unusable + " rows"
+                    + remedy);
         }
         return List.of(id);
     }
@@ -135,7 +146,8 @@ public final class PostgresSource implements RemoteSource {
                 : session.list(DISTANCES, row -> metricOf(row.getString(1)), table.sql(), column.name());
         String subject = "column '" + column.name() + "' of '" + table.name() + "'";
         if (chosen.size() > 1) {
-            throw invalid(subject + " has indexes for " + chosen.toString().toLowerCase(Locale.ROOT) + "; choose one with --metric");
+            throw invalid(subject + " has indexes for " + chosen.toString().toLowerCase(Locale.ROOT)
+                    + "; choose one with --metric");
         }
         Metric result = chosen.isEmpty() ? Metric.COSINE : chosen.getFirst();
         notes.add("metric   " + result.name().toLowerCase(Locale.ROOT) + " for " + column.name()
@@ -143,7 +155,8 @@ public final class PostgresSource implements RemoteSource {
         List<Integer> dimension = column.dimension() > 0
                 ? List.of(column.dimension())
                 : session.list(
-                        "SELECT cardinality(%1$s::real[]) FROM %2$s WHERE %1$s IS NOT NULL LIMIT 1".formatted(column.sql(), table.sql()),
+                        "SELECT cardinality(%1$s::real[]) FROM %2$s WHERE %1$s IS NOT NULL LIMIT 1"
+                                .formatted(column.sql(), table.sql()),
                         row -> row.getInt(1));
         if (dimension.isEmpty()) {
             throw invalid(subject + " has neither a dimension nor a value; select other tables with --table");

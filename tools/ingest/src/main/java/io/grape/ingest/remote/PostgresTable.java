@@ -16,7 +16,8 @@ import java.util.function.Consumer;
  * @param mapping roles of its columns
  * @param description definition of its collection
  */
-record PostgresTable(PostgresSession session, String table, PostgresMapping mapping, RemoteCollection.Description description)
+record PostgresTable(
+        PostgresSession session, String table, PostgresMapping mapping, RemoteCollection.Description description)
         implements RemoteCollection {
     /** Separates the columns of the key in a cursor. PostgreSQL's text cannot contain it. */
     private static final String SEPARATOR = "\0";

@@ -35,7 +35,13 @@ import tools.jackson.databind.node.ObjectNode;
  * @param maxSample maximum points in a sample, which a read rate limit can lower further
  */
 record QdrantCollection(
-        QdrantRest rest, @Nullable QdrantGrpc grpc, String name, String path, RemoteCollection.Description description, int maxLimit, int maxSample)
+        QdrantRest rest,
+        @Nullable QdrantGrpc grpc,
+        String name,
+        String path,
+        RemoteCollection.Description description,
+        int maxLimit,
+        int maxSample)
         implements RemoteCollection {
     private static final int IDS_PER_RETRIEVE = 8;
 
@@ -45,7 +51,9 @@ record QdrantCollection(
     }
 
     static long requestCount(QdrantRest rest, String path, boolean isExact) {
-        return rest.post(path + "/points/count", Trees.object().put("exact", isExact)).get("count").integer();
+        return rest.post(path + "/points/count", Trees.object().put("exact", isExact))
+                .get("count")
+                .integer();
     }
 
     @Override
@@ -68,13 +76,16 @@ record QdrantCollection(
         ObjectNode request = request(null, false).put("limit", Math.min(count, maxSample));
         Input found;
         try {
-            found = rest.post(path + "/points/query", request.deepCopy().set("query", Trees.object().put("sample", "random")));
+            found = rest.post(
+                    path + "/points/query",
+                    request.deepCopy().set("query", Trees.object().put("sample", "random")));
         } catch (QdrantRest.RejectedException olderServer) {
             found = rest.post(path + "/points/scroll", request);
         }
         Map<JsonNode, List<JsonNode>> idsByKey = new LinkedHashMap<>();
         for (JsonNode hit : found.get("points").list(Input::node)) {
-            idsByKey.computeIfAbsent(hit.path("shard_key"), _ -> new ArrayList<>()).add(hit.path("id"));
+            idsByKey.computeIfAbsent(hit.path("shard_key"), _ -> new ArrayList<>())
+                    .add(hit.path("id"));
         }
         idsByKey.forEach((keyNode, ids) -> {
             ShardKey key = keyNode.isString() || keyNode.isNumber() ? ShardKeyCodec.key(Input.of(keyNode)) : null;
@@ -94,10 +105,16 @@ record QdrantCollection(
         String prefix = QdrantPage.cursorPrefix(key);
         return records.list(in -> {
             String id = in.get("id").node().asString();
-            return RemotePoint.decode(prefix + id, key, id, () -> new Point(
-                    PointId.parse(id),
-                    in.has("vector") ? PointCodec.decodeVectors(in.get("vector").node()) : Map.of(),
-                    in.get("payload").payloadOrEmpty()));
+            return RemotePoint.decode(
+                    prefix + id,
+                    key,
+                    id,
+                    () -> new Point(
+                            PointId.parse(id),
+                            in.has("vector")
+                                    ? PointCodec.decodeVectors(in.get("vector").node())
+                                    : Map.of(),
+                            in.get("payload").payloadOrEmpty()));
         });
     }
 
@@ -135,8 +152,9 @@ record QdrantCollection(
                     limit = PageSize.after(page.points().size(), page.bytes());
                 }
                 // An offset is inclusive, but the point at a cursor has been copied.
-                List<RemotePoint> points =
-                        page.points().stream().filter(point -> !point.cursor().equals(start)).toList();
+                List<RemotePoint> points = page.points().stream()
+                        .filter(point -> !point.cursor().equals(start))
+                        .toList();
                 if (!points.isEmpty()) {
                     return points;
                 }
@@ -156,7 +174,8 @@ record QdrantCollection(
                 }
                 try {
                     Input result = rest.post(path + "/points/scroll", request);
-                    String next = result.get("next_page_offset").or("", id -> id.node().asString());
+                    String next = result.get("next_page_offset")
+                            .or("", id -> id.node().asString());
                     page = new QdrantPage(decode(result.get("points"), key), next, rest.responseBytes());
                 } catch (QdrantRest.RejectedException perhapsTooLarge) {
                     if (limit == 1) {

@@ -40,8 +40,7 @@ final class QdrantGrpc implements AutoCloseable {
 
     QdrantGrpc(String host, int port, boolean usesTls, String apiKey) {
         channel = Grpc.newChannelBuilderForAddress(
-                        host, port,
-                        usesTls ? TlsChannelCredentials.create() : InsecureChannelCredentials.create())
+                        host, port, usesTls ? TlsChannelCredentials.create() : InsecureChannelCredentials.create())
                 .maxInboundMessageSize(PageSize.MAX_RESPONSE_BYTES)
                 .build();
         Metadata headers = new Metadata();
@@ -54,7 +53,10 @@ final class QdrantGrpc implements AutoCloseable {
     /** Returns the approximate number of points; throws {@link StatusRuntimeException} on failure. */
     long estimate(String collection) {
         return stub.withDeadlineAfter(PROBE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .count(Points.CountPoints.newBuilder().setCollectionName(collection).setExact(false).build())
+                .count(Points.CountPoints.newBuilder()
+                        .setCollectionName(collection)
+                        .setExact(false)
+                        .build())
                 .getResult()
                 .getCount();
     }
@@ -78,7 +80,8 @@ final class QdrantGrpc implements AutoCloseable {
         }
         Points.ScrollResponse response;
         try {
-            response = stub.withDeadlineAfter(QdrantRest.TIMEOUT_MS, TimeUnit.MILLISECONDS).scroll(request.build());
+            response = stub.withDeadlineAfter(QdrantRest.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .scroll(request.build());
         } catch (StatusRuntimeException failure) {
             return null;
         }
@@ -89,8 +92,11 @@ final class QdrantGrpc implements AutoCloseable {
                 return null;
             }
             String id = id(point.getId());
-            points.add(RemotePoint.decode(prefix + id, key, id, () ->
-                    new Point(PointId.parse(id), vectors(point.getVectors()), object(point.getPayloadMap()))));
+            points.add(RemotePoint.decode(
+                    prefix + id,
+                    key,
+                    id,
+                    () -> new Point(PointId.parse(id), vectors(point.getVectors()), object(point.getPayloadMap()))));
         }
         String next = response.hasNextPageOffset() ? id(response.getNextPageOffset()) : "";
         return new QdrantPage(points, next, response.getSerializedSize());
@@ -104,8 +110,11 @@ final class QdrantGrpc implements AutoCloseable {
     private static boolean mayBeRounded(Collection<JsonWithInt.Value> values) {
         for (JsonWithInt.Value value : values) {
             if (Math.abs(value.getDoubleValue()) >= 0x1p63
-                    || (value.hasListValue() && mayBeRounded(value.getListValue().getValuesList()))
-                    || (value.hasStructValue() && mayBeRounded(value.getStructValue().getFieldsMap().values()))) {
+                    || (value.hasListValue()
+                            && mayBeRounded(value.getListValue().getValuesList()))
+                    || (value.hasStructValue()
+                            && mayBeRounded(
+                                    value.getStructValue().getFieldsMap().values()))) {
                 return true;
             }
         }

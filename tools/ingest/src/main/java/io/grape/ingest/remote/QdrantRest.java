@@ -77,7 +77,9 @@ final class QdrantRest {
                 return exchange(path, body);
             } catch (IOException failure) {
                 // A wrong address is reported at once.
-                if (!hasResponded || System.nanoTime() - deadlineNs > 0 || Thread.currentThread().isInterrupted()) {
+                if (!hasResponded
+                        || System.nanoTime() - deadlineNs > 0
+                        || Thread.currentThread().isInterrupted()) {
                     throw new GrapeException(
                             ErrorCode.IO_FAILURE,
                             "cannot read " + base + path + ": " + failure.getMessage()

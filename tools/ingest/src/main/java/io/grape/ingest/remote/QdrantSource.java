@@ -60,14 +60,19 @@ public final class QdrantSource implements RemoteSource {
 
     @Override
     public List<String> names() {
-        return rest.get("/collections").get("collections").list(in -> in.get("name").string()).stream()
+        return rest
+                .get("/collections")
+                .get("collections")
+                .list(in -> in.get("name").string())
+                .stream()
                 .sorted()
                 .toList();
     }
 
     @Override
     public RemoteCollection open(String name) {
-        String path = "/collections/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+        String path = "/collections/"
+                + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
         Input info = rest.get(path);
         CollectionSchema schema = schema(info);
         long points = info.get("points_count").or(0L, Input::integer);
@@ -76,7 +81,9 @@ public final class QdrantSource implements RemoteSource {
         var description = new RemoteCollection.Description(
                 rest.base() + path,
                 schema,
-                rest.get(path + "/aliases").get("aliases").list(in -> in.get("alias_name").string()),
+                rest.get(path + "/aliases")
+                        .get("aliases")
+                        .list(in -> in.get("alias_name").string()),
                 schema.sharding() == Sharding.BY_KEY ? shardKeys(path) : List.of(),
                 points,
                 notes);
@@ -95,7 +102,8 @@ public final class QdrantSource implements RemoteSource {
         body.remove("params");
         ObjectNode indexes = body.putObject("payload_schema");
         info.get("payload_schema")
-                .members(index -> index.get(index.has("params") ? "params" : "data_type").node())
+                .members(index ->
+                        index.get(index.has("params") ? "params" : "data_type").node())
                 .forEach(indexes::set);
         return SchemaCodec.decode(body);
     }

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param point the point, or null if Grape cannot represent it
  * @param rejection the reason for that, or an empty string
  */
-public record RemotePoint(String cursor, @Nullable ShardKey shardKey, @Nullable Point point, String rejection) {
+public record RemotePoint(
+        String cursor,
+        @Nullable ShardKey shardKey,
+        @Nullable Point point,
+        String rejection) {
     /** Runs a decoder, whose failure rejects only this point. */
     static RemotePoint decode(String cursor, @Nullable ShardKey shardKey, String id, Supplier<Point> decoder) {
         try {

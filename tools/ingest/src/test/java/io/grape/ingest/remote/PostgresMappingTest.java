@@ -29,9 +29,11 @@ class PostgresMappingTest {
 
     @Test
     void decodesBinaryVectorsAndFlattensThePayloadColumn() {
-        List<byte[]> vectors = List.of(hex("0002 0000 3f800000 c0000000"), hex("00000009 00000001 00000000 00000004 3f000000"));
+        List<byte[]> vectors =
+                List.of(hex("0002 0000 3f800000 c0000000"), hex("00000009 00000001 00000000 00000004 3f000000"));
         assertThat(MAPPING.point("7", "{\"id\":7,\"payload\":{\"a\":1}}", vectors))
-                .isEqualTo(Point.of(7, new float[] {1, -2}, Map.of("a", 1)).vector("s", Vector.sparse(new int[] {4}, new float[] {0.5f})));
+                .isEqualTo(Point.of(7, new float[] {1, -2}, Map.of("a", 1))
+                        .vector("s", Vector.sparse(new int[] {4}, new float[] {0.5f})));
         assertThat(PgVectorType.HALFVEC.decode(hex("0002 0000 3c00 c000"))).isEqualTo(Vector.dense(1, -2));
         assertThat(MAPPING.describe()).contains("vector   v -> default vector", "vector   s -> vector 's'");
     }
@@ -39,7 +41,8 @@ class PostgresMappingTest {
     @Test
     void keepsTextIdsAndConflictingMembers() {
         String json = "{\"id\":\"doc\",\"payload\":{\"id\":1}}";
-        assertThat(MAPPING.point("doc", json, List.of(hex(""), hex("")))).isEqualTo(Point.of(Ids.hash("doc")).payload(Payloads.parse(json)));
+        assertThat(MAPPING.point("doc", json, List.of(hex(""), hex(""))))
+                .isEqualTo(Point.of(Ids.hash("doc")).payload(Payloads.parse(json)));
     }
 
     @Test

@@ -27,7 +27,8 @@ class QdrantSourceTest {
              "config": {"quantization_config": null, "optimizer_config": {"max_segment_size": null},
                         "params": {"vectors": {"size": 1, "distance": "Dot"}, "sharding_method": "custom"}}}""",
             "GET /aliases", "{'aliases': []}",
-            "GET /cluster", "{'local_shards': [{'shard_key': 'a'}], 'remote_shards': [{'shard_key': 'a'}, {'shard_key': 1}]}",
+            "GET /cluster",
+                    "{'local_shards': [{'shard_key': 'a'}], 'remote_shards': [{'shard_key': 'a'}, {'shard_key': 1}]}",
             "POST /points/scroll", "{'points': [{'id': 5, 'vector': null, 'shard_key': 1}], 'next_page_offset': null}",
             "POST /points", "[{'id': 5, 'vector': [2.0], 'payload': null}]");
 
@@ -35,7 +36,8 @@ class QdrantSourceTest {
 
     private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String result = RESULTS.get(exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath().replace("/collections/c", ""));
+            String result = RESULTS.get(exchange.getRequestMethod() + " "
+                    + exchange.getRequestURI().getPath().replace("/collections/c", ""));
             if (!"key".equals(exchange.getRequestHeaders().getFirst("api-key"))) {
                 exchange.sendResponseHeaders(401, -1);
             } else if (isOverloaded.getAndSet(false)) {
@@ -44,7 +46,8 @@ class QdrantSourceTest {
                 exchange.sendResponseHeaders(404, -1);
             } else {
                 exchange.sendResponseHeaders(200, 0);
-                exchange.getResponseBody().write(("{'result':" + result + "}").replace("'", "\"").getBytes(StandardCharsets.UTF_8));
+                exchange.getResponseBody()
+                        .write(("{'result':" + result + "}").replace("'", "\"").getBytes(StandardCharsets.UTF_8));
             }
         }
     }
@@ -61,7 +64,9 @@ class QdrantSourceTest {
             assertThat(collection.description().schema().indexes()).hasSize(1);
             assertThat(collection.count()).isEqualTo(2);
             RemotePoint first = collection.scan("").nextPage().getFirst();
-            assertThat(collection.scan(first.cursor()).nextPage()).extracting(RemotePoint::shardKey).containsExactly(ShardKey.of("a"));
+            assertThat(collection.scan(first.cursor()).nextPage())
+                    .extracting(RemotePoint::shardKey)
+                    .containsExactly(ShardKey.of("a"));
             List<Point> sample = new ArrayList<>();
             collection.sample(10, point -> sample.add(point.point()));
             assertThat(sample).containsExactly(Point.of(5, new float[] {2}));
@@ -74,10 +79,14 @@ class QdrantSourceTest {
     @Test
     @SuppressWarnings("deprecation")
     void decodesTheVectorsOfOlderServers() {
-        Points.VectorOutput dense = Points.VectorOutput.newBuilder().addData(1).addData(2).build();
+        Points.VectorOutput dense =
+                Points.VectorOutput.newBuilder().addData(1).addData(2).build();
         assertThat(QdrantGrpc.vector(dense)).isEqualTo(Vector.dense(1, 2));
-        assertThat(QdrantGrpc.vector(dense.toBuilder().setVectorsCount(2).build())).isEqualTo(Vector.multi(new float[] {1}, new float[] {2}));
-        assertThat(QdrantGrpc.vector(dense.toBuilder().setIndices(Points.SparseIndices.newBuilder().addData(3).addData(-1)).build()))
+        assertThat(QdrantGrpc.vector(dense.toBuilder().setVectorsCount(2).build()))
+                .isEqualTo(Vector.multi(new float[] {1}, new float[] {2}));
+        assertThat(QdrantGrpc.vector(dense.toBuilder()
+                        .setIndices(Points.SparseIndices.newBuilder().addData(3).addData(-1))
+                        .build()))
                 .isEqualTo(Vector.sparse(new int[] {3, -1}, new float[] {1, 2}));
     }
 }
