@@ -6,6 +6,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.TextAnalysis;
+import io.grape.model.filter.Filter;
 import io.grape.model.json.BatchHeap;
 import io.grape.model.json.Input;
 import io.grape.model.json.UpdateBatches;
@@ -20,6 +21,7 @@ import io.grape.model.update.WriteVectors;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
+import io.grape.store.filter.FilterCost;
 import io.grape.store.request.AnalysisVersions;
 import io.grape.store.text.TextAnalyzer;
 import java.util.HashMap;
@@ -98,7 +100,13 @@ public final class UpdateValidator {
         Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
         WriteFilters.Analyzer analyzer = (options, text) ->
                 analyzers.computeIfAbsent(options, TextAnalyzer::new).queryTokens(text);
-        operations.forEach(operation -> WriteFilters.check(operation, schema, analyzer));
+        for (Update operation : operations) {
+            WriteFilters.check(operation, schema, analyzer);
+            Filter selector = Updates.filter(Updates.unwrapped(operation));
+            if (selector != null) {
+                FilterCost.check(selector);
+            }
+        }
     }
 
     private static void checkHeap(long neededBytes, long shareBytes) {

@@ -3,9 +3,12 @@ package io.grape.store.filter;
 import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -17,6 +20,8 @@ public final class Alternatives {
     private static final int MIN_FACTORED = 8;
     /** Fewer alternatives are worth an exact lookup each. */
     private static final int MIN_BATCHED = 64;
+    /** Bounds the recursion that factoring adds to a filter's own depth. */
+    private static final int MAX_FACTORED_EQUALITIES = 32;
 
     private Alternatives() {}
 
@@ -40,8 +45,8 @@ public final class Alternatives {
     public record Lookups(List<Filter> exact, List<List<Filter>> supersets) {}
 
     /** Takes the first equality out of each conjunction. Repeating this on the remainders gives a trie. */
-    static Factored factor(List<Filter> alternatives) {
-        if (alternatives.size() < MIN_FACTORED) {
+    static Factored factor(List<Filter> alternatives, int factoredEqualities) {
+        if (alternatives.size() < MIN_FACTORED || factoredEqualities >= MAX_FACTORED_EQUALITIES) {
             return new Factored(List.of(), alternatives);
         }
         Map<String, Branch> branches = new LinkedHashMap<>();
@@ -92,6 +97,33 @@ public final class Alternatives {
             }
         }
         return merged;
+    }
+
+    /** Drops the repeated equalities of a very long conjunction, and turns its negated ones into alternatives. */
+    static List<Filter> shortenConjunction(List<Filter> terms) {
+        if (!isVeryLong(terms)) {
+            return terms;
+        }
+        Map<String, Set<Object>> operands = new HashMap<>();
+        List<Filter> kept = new ArrayList<>();
+        List<Filter> excluded = new ArrayList<>();
+        for (Filter term : terms) {
+            if (term instanceof Filter.Not not && not.filter() instanceof Filter.Match) {
+                excluded.add(not.filter());
+            } else if (!(term instanceof Filter.Match match)
+                    || operands.computeIfAbsent(typeAndPath(match), _ -> new HashSet<>()).add(match.value())) {
+                kept.add(term);
+            }
+        }
+        if (!excluded.isEmpty()) {
+            kept.add(Filter.not(Filter.anyOf(excluded)));
+        }
+        return kept;
+    }
+
+    /** From this length, testing negated equalities in turn would exceed the limit of {@link FilterCost}. */
+    static boolean isVeryLong(List<Filter> terms) {
+        return terms.size() >= Filter.MAX_CONDITIONS / 2;
     }
 
     /** Replaces many conjunctions of equalities on the same paths with one set lookup per path. */

@@ -52,8 +52,6 @@ public final class CompiledFilter {
     /** Cost of analyzing one character of stored text. */
     private static final int ANALYSIS_COST = 256;
 
-    /** Bounds the recursion that factoring adds to a filter's own depth. */
-    private static final int MAX_FACTORED_EQUALITIES = 32;
 
     private final CollectionSchema schema;
     private final PayloadReader payloads = new PayloadReader();
@@ -190,7 +188,10 @@ public final class CompiledFilter {
 
     private Predicate<Subject> unmeteredCondition(Filter filter, PathScope scope) {
         return switch (filter) {
-            case Filter.And and -> atLeast(and.filters().size(), and.filters(), scope);
+            case Filter.And and -> {
+                List<Filter> terms = Alternatives.shortenConjunction(and.filters());
+                yield atLeast(terms.size(), terms, scope);
+            }
             case Filter.Or or -> anyOf(or.filters(), scope);
             case Filter.AtLeast some when some.count() == 1 -> anyOf(some.filters(), scope);
             case Filter.AtLeast some -> atLeast(some.count(), some.filters(), scope);
@@ -225,9 +226,7 @@ public final class CompiledFilter {
     }
 
     private Predicate<Subject> anyOf(List<Filter> alternatives, PathScope scope) {
-        Alternatives.Factored factored = factoredEqualities < MAX_FACTORED_EQUALITIES
-                ? Alternatives.factor(alternatives)
-                : new Alternatives.Factored(List.of(), alternatives);
+        Alternatives.Factored factored = Alternatives.factor(alternatives, factoredEqualities);
         List<Predicate<Subject>> tests = new ArrayList<>(1);
         Alternatives.mergeEqualities(factored.others()).forEach(filter -> tests.add(condition(filter, scope)));
         factored.branches().forEach(branch -> tests.add(branch(branch, scope)));

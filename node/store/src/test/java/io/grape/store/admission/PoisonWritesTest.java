@@ -124,6 +124,22 @@ class PoisonWritesTest {
     }
 
     @Test
+    void conditionsThatAreTestedInTurnAreCappedBeforeTheLog() {
+        leader.activate(FeatureVersion.RELEASE_0_3);
+        leader.store(1, "{\"a\":7}");
+        List<Filter> equalities = IntStream.range(0, 10_001).<Filter>mapToObj(i -> field("a").eq(i)).toList();
+
+        assertThat(List.<Update>of(
+                        Update.delete(where(new Filter.AtLeast(2, equalities))),
+                        deleteAny(10_001, i -> field("a" + i).eq(1)),
+                        deleteAny(5_001, i -> Filter.not(equalities.get(i)))))
+                .allSatisfy(update -> assertThat(leader.submit(update))
+                        .startsWith("refused WRITE_TOO_EXPENSIVE")
+                        .contains("conditions in turn"));
+        assertThat(leader.submit(Update.delete(where(new Filter.AtLeast(1, equalities))))).isEqualTo("1");
+    }
+
+    @Test
     void conditionsOnDifferentPointsDoNotAddUp() {
         assertThat(leader.submit(encode(IntStream.range(0, 100)
                         .mapToObj(id -> Update.upsert(Point.of(id).vector("payload", 1))

@@ -16,8 +16,10 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.store.filter.CompiledFilter;
+import io.grape.store.filter.FilterCost;
 import io.grape.vectors.query.WorkMeter;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -70,6 +72,32 @@ class ManyAlternativesTest {
     @Test
     void workPerPointDoesNotGrowWithTheNumberOfFiles() {
         assertThat(workOnLastFile(20_000)).isLessThanOrEqualTo(2 * workOnLastFile(200));
+    }
+
+    @Test
+    void longListsOfEqualitiesAreAdmittedAndCheap() {
+        List<Filter> equalities = IntStream.range(0, 100_000).<Filter>mapToObj(i -> field("b").eq(i)).toList();
+        Filter negations = Filter.allOf(equalities.stream().map(Filter::not).toList());
+        Filter repeated = Filter.allOf(Collections.nCopies(100_000, equalities.get(7)));
+
+        assertThat(cheapMatches(Filter.anyOf(equalities))).containsExactly(7);
+        assertThat(cheapMatches(Filter.not(Filter.anyOf(equalities)))).containsExactly(-1);
+        assertThat(cheapMatches(Filter.allOf(equalities))).isEmpty();
+        assertThat(cheapMatches(negations)).containsExactly(-1);
+        assertThat(cheapMatches(repeated)).containsExactly(7);
+        assertThat(cheapMatches(files(20_000))).isEmpty();
+    }
+
+    /** Returns which of two values of {@code b} match. */
+    private static int[] cheapMatches(Filter filter) {
+        FilterCost.check(filter);
+        CompiledFilter compiled = CompiledFilter.compile(filter, SCHEMA);
+        AtomicLong work = new AtomicLong();
+        int[] matches = IntStream.of(-1, 7)
+                .filter(value -> test(compiled, Payloads.of(Map.of("b", value)), work::addAndGet))
+                .toArray();
+        assertThat(work.get()).isLessThan(10_000);
+        return matches;
     }
 
     @Test
