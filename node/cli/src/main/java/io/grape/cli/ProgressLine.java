@@ -46,6 +46,10 @@ final class ProgressLine implements ProgressListener {
         if (startFraction < 0) {
             startFraction = fraction;
         }
+        if (fraction > 0 && points == 0 && rejected == 0) {
+            // Reading is ahead of writing: a small file is read whole before its first write commits.
+            return;
+        }
         if (nowNs - lastPrintNs < (isTerminal ? TERMINAL_INTERVAL_NS : PLAIN_INTERVAL_NS)) {
             return;
         }
@@ -72,6 +76,7 @@ final class ProgressLine implements ProgressListener {
 
     @Override
     public void onNote(String line) {
+        finish();
         out.println(line);
         out.flush();
     }
@@ -109,6 +114,7 @@ final class ProgressLine implements ProgressListener {
     /** Terminates the progress line, if one is being redrawn. */
     void finish() {
         if (isLineOpen) {
+            isLineOpen = false;
             out.println();
             out.flush();
         }

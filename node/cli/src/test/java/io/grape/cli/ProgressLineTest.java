@@ -10,6 +10,20 @@ class ProgressLineTest {
     private static final long SECOND_NS = 1_000_000_000L;
 
     @Test
+    void fileThatIsReadButNotYetWrittenIsNotShownAsComplete() {
+        StringWriter text = new StringWriter();
+        ProgressLine bar = new ProgressLine(new PrintWriter(text), true, 0);
+        bar.update(SECOND_NS, 1, 0, 0);
+        assertThat(text.toString()).isEmpty();
+        bar.update(SECOND_NS + 1, 1, 3, 0);
+        bar.onNote("note");
+        bar.finish();
+        assertThat(text.toString())
+                .contains("100.0 %  3 points")
+                .endsWith(System.lineSeparator() + "note" + System.lineSeparator());
+    }
+
+    @Test
     void progressShowsRateAndTimeRemaining() {
         StringWriter text = new StringWriter();
         ProgressLine bar = new ProgressLine(new PrintWriter(text), true, 0);
