@@ -9,6 +9,7 @@ import io.grape.ingest.Import.Resume;
 import io.grape.ingest.format.Inputs;
 import io.grape.mapping.Suggestions;
 import io.grape.mapping.VectorField;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
@@ -28,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Imports a file into a collection, resuming from a checkpoint if there is one and retrying when shards migrate. Not
@@ -40,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 record IngestRun(ClientConfig config, Request request, IngestSettings settings) {
     /** Requests must not time out before the run does, or a later batch would take the abandoned batch's slot. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(3650);
+
+    /** The metadata member that holds the {@link DeferredSettings}, so that a resumed import finds them too. */
+    private static final String MARKER = "grape_ingest";
 
     private static final int PROBE_REQUEST_SLOTS = 2;
     private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -81,20 +86,35 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         try (CheckpointLock _ = CheckpointLock.acquire(settings.checkpoint())) {
             IngestCheckpoint saved = loadCheckpoint();
             Destination destination = prepare(saved, progress);
-            return retry(
-                    settings,
-                    saved,
-                    progress,
-                    startNs,
-                    (isFirst, from, listener) ->
-                            attempt(destination, isFirst ? destination.lanes() : currentLanes(config), from, listener));
+            IngestResult result = retry(settings, saved, progress, startNs, (isFirst, from, listener) ->
+                    attempt(destination, isFirst ? destination.lanes() : currentLanes(config), from, listener));
+            enableDeferredSettings(destination.collection(), progress);
+            return result;
+        }
+    }
+
+    private CollectionSchema initialSchema() {
+        CollectionSchema schema = request.inputs().schema(request.metric());
+        DeferredSettings deferred = DeferredSettings.of(schema);
+        return deferred.isEmpty() ? schema : DeferredSettings.omit(schema, MARKER, deferred.json());
+    }
+
+    private void enableDeferredSettings(CollectionInfo collection, ProgressListener progress) {
+        if (!(collection.schema().metadata().get(MARKER) instanceof ObjectNode deferred)) {
+            return;
+        }
+        try (GrapeClient client = GrapeClient.connect(config)) {
+            new DeferredSettings(deferred).enable(client.on(collection), MARKER);
+        } catch (GrapeException failure) {
+            progress.onNote("The rows are imported, but enabling these settings failed: " + deferred
+                    + ". Repeat the import with the admin role and without --resume");
+            throw failure;
         }
     }
 
     /** Runs a {@link FileIngest} from a checkpoint, or from the start if that is null. */
     interface Attempt {
-        IngestResult run(boolean isFirst, @Nullable IngestCheckpoint from, ProgressListener progress)
-                throws IOException;
+        IngestResult run(boolean isFirst, @Nullable IngestCheckpoint from, ProgressListener progress) throws IOException;
     }
 
     /** Repeats an attempt that failed because shards have migrated, as long as it makes progress. */
@@ -123,8 +143,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                 if (saved.rows() > rows) {
                     rows = saved.rows();
                     lastProgressNs = System.nanoTime();
-                } else if (System.nanoTime() - lastProgressNs
-                        > settings.stallTimeout().toNanos()) {
+                } else if (System.nanoTime() - lastProgressNs > settings.stallTimeout().toNanos()) {
                     throw ex;
                 }
                 LockSupport.parkNanos(RETRY_DELAY_NS);
@@ -201,7 +220,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                     .anyMatch(info -> info.name().equals(request.collection())
                             || info.aliases().contains(request.collection()));
             CollectionInfo collection = request.create() && !exists
-                    ? client.createCollection(request.collection(), inputs.schema(request.metric()))
+                    ? client.createCollection(request.collection(), initialSchema())
                     : client.collection(request.collection());
             inputs.vectors().forEach(field -> requireVector(field, collection));
             requireSharding(collection);
@@ -266,9 +285,8 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
     /** Suggests only the vectors of the collection that can hold the column. */
     private static String remedy(VectorField field, CollectionInfo collection) {
         List<String> options = collection.schema().columns().stream()
-                .filter(column ->
-                        column.spec().kind().name().equals(field.kind().name())
-                                && column.spec().dimension() == field.dimension())
+                .filter(column -> column.spec().kind().name().equals(field.kind().name())
+                        && column.spec().dimension() == field.dimension())
                 .map(column -> Suggestions.option("--vector-column", column.name() + "=" + field.source()))
                 .toList();
         return "; add it, or " + (options.isEmpty() ? "import into a new collection" : "choose from " + options);

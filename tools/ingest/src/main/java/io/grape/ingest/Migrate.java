@@ -12,14 +12,9 @@ import io.grape.ingest.remote.RemoteRows;
 import io.grape.mapping.Ids;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.AliasAction;
-import io.grape.model.schema.CollectionSchema;
-import io.grape.model.schema.SchemaChange;
-import io.grape.model.schema.StrictMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -85,6 +80,7 @@ public final class Migrate {
 
     /**
      * Runs the copy to completion. Differences do not fail it, so check {@link MigrateResult#differences()}.
+     * Strict mode and expiry are enabled only by a run that finds none.
      *
      * @param config how to reach the cluster, with the admin role. The copy chooses its own client ids
      * @param name name of the new collection
@@ -111,47 +107,34 @@ public final class Migrate {
             if (!marker.has("copied")) {
                 collection.createShardKeys(source.description().shardKeys());
                 IngestSettings settings = settings(Ids.hash(marker.path("run").asString("")));
-                copied = copyPoints(
-                        anonymous, info, IngestLanes.of(client.shards().table()), settings);
+                copied = copyPoints(anonymous, info, IngestLanes.of(client.shards().table()), settings);
                 collection.setMetadata(Map.of(MARKER, marker.deepCopy().put("copied", true)));
             }
             createAliases(client, info.name());
             MigrateResult result = new CopyCheck(source, collection).run(copied);
-            finish(collection);
+            finish(collection, result);
             return result;
         }
     }
 
-    /** Omits strict mode, which could reject the copy, and expiry, which would change it before the comparison. */
     private CollectionInfo create(GrapeClient client, String name, String identity) {
-        CollectionSchema schema = source.description().schema();
-        ObjectNode metadata = schema.metadata().deepCopy();
-        metadata.putObject(MARKER)
-                .put("source", identity)
-                .put("run", UUID.randomUUID().toString());
-        ObjectNode options = schema.options().deepCopy();
-        options.remove(StrictMode.OPTION);
-        return client.createNewCollection(
-                name, schema.metadata(metadata).options(options).withoutExpiry());
+        ObjectNode marker = Trees.object().put("source", identity).put("run", UUID.randomUUID().toString());
+        return client.createNewCollection(name, DeferredSettings.omit(source.description().schema(), MARKER, marker));
     }
 
-    /** Applies what {@link #create} omitted and removes the marker, in one step. */
-    private void finish(CollectionClient collection) {
-        CollectionSchema schema = source.description().schema();
-        List<SchemaChange> changes = new ArrayList<>();
-        if (schema.options().get(StrictMode.OPTION) instanceof ObjectNode strict) {
-            changes.add(new SchemaChange.SetOptions(new StrictMode(strict).toOptions()));
+    /** A copy that differs must stay as it is, and unrestricted, so that it can be examined and repaired. */
+    private void finish(CollectionClient collection, MigrateResult result) {
+        DeferredSettings deferred = DeferredSettings.of(source.description().schema());
+        if (deferred.isEmpty() || result.differences().isEmpty()) {
+            deferred.enable(collection, MARKER);
+        } else {
+            listener.onNote("Collection '" + result.collection() + "' differs, so these settings are not enabled: "
+                    + deferred.json() + ". Repair it and repeat the command, or enable them yourself");
         }
-        if (schema.expiryField() != null) {
-            changes.add(new SchemaChange.SetExpiry(schema.expiryField()));
-        }
-        changes.add(new SchemaChange.SetMetadata(Trees.object().putNull(MARKER)));
-        collection.alter(changes);
     }
 
     private IngestSettings settings(UUID run) throws IOException {
-        Path directory =
-                stateDirectory == null ? ImportFiles.stateDirectory() : Files.createDirectories(stateDirectory);
+        Path directory = stateDirectory == null ? ImportFiles.stateDirectory() : Files.createDirectories(stateDirectory);
         return new IngestSettings(
                 Import.DEFAULT_IN_FLIGHT,
                 maxRate,
@@ -162,23 +145,19 @@ public final class Migrate {
                 directory.resolve(run + ".rejects.jsonl"));
     }
 
-    private IngestResult copyPoints(
-            ClientConfig config, CollectionInfo info, IngestLanes firstLanes, IngestSettings settings)
+    private IngestResult copyPoints(ClientConfig config, CollectionInfo info, IngestLanes firstLanes, IngestSettings settings)
             throws IOException {
         try (IngestRun.CheckpointLock _ = IngestRun.CheckpointLock.acquire(settings.checkpoint())) {
-            return IngestRun.retry(
-                    settings, load(settings.checkpoint()), listener, System.nanoTime(), (isFirst, from, progress) -> {
-                        IngestLanes lanes = isFirst ? firstLanes : IngestRun.currentLanes(config);
-                        long clientId = UUID.randomUUID().getMostSignificantBits();
-                        IngestCheckpoint start = from == null
-                                ? IngestCheckpoint.initial("", clientId)
-                                : from.withoutDeduplication(clientId);
-                        try (GrapeClient writer = IngestRun.connect(config, clientId, settings, lanes)) {
-                            Plan plan = new Plan(source, Math.min(Import.DEFAULT_BATCH, writer.maxBatchPoints()));
-                            return new FileIngest(writer, info, plan, settings, progress, start.withLanes(lanes), lanes)
-                                    .run();
-                        }
-                    });
+            return IngestRun.retry(settings, load(settings.checkpoint()), listener, System.nanoTime(), (isFirst, from, progress) -> {
+                IngestLanes lanes = isFirst ? firstLanes : IngestRun.currentLanes(config);
+                long clientId = UUID.randomUUID().getMostSignificantBits();
+                IngestCheckpoint start =
+                        from == null ? IngestCheckpoint.initial("", clientId) : from.withoutDeduplication(clientId);
+                try (GrapeClient writer = IngestRun.connect(config, clientId, settings, lanes)) {
+                    Plan plan = new Plan(source, Math.min(Import.DEFAULT_BATCH, writer.maxBatchPoints()));
+                    return new FileIngest(writer, info, plan, settings, progress, start.withLanes(lanes), lanes).run();
+                }
+            });
         }
     }
 
@@ -198,8 +177,7 @@ public final class Migrate {
             if (owner.isEmpty()) {
                 client.updateAliases(AliasAction.create(alias, name));
             } else if (!owner.get().name().equals(name)) {
-                listener.onNote("Alias '" + alias + "' is not copied, because it names collection '"
-                        + owner.get().name() + "'");
+                listener.onNote("Alias '" + alias + "' is not copied, because it names collection '" + owner.get().name() + "'");
             }
         }
     }
