@@ -82,7 +82,8 @@ class MigrateCommandTest {
 
     private static ServedNode launch(String name, int port) {
         Map<String, String> settings = Map.of("GRAPE_CLUSTER_GROUPS", "2", "GRAPE_JOURNAL_SEGMENT_MIB", "16");
-        return ServedNode.launch(NodeConfigFile.single(directory.resolve(name), port, settings), BootstrapPolicy.ALL_MEMBERS);
+        return ServedNode.launch(
+                NodeConfigFile.single(directory.resolve(name), port, settings), BootstrapPolicy.ALL_MEMBERS);
     }
 
     @AfterAll
@@ -100,9 +101,12 @@ class MigrateCommandTest {
     private String migrate(int exitCode, String... options) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
-        List<String> words = new ArrayList<>(List.of("migrate", gateway.httpUrl(), "-e", endpoint, "--timeout=60", "--state=" + state));
+        List<String> words = new ArrayList<>(
+                List.of("migrate", gateway.httpUrl(), "-e", endpoint, "--timeout=60", "--state=" + state));
         words.addAll(List.of(options));
-        assertThat(GrapeCli.run(writer, writer, words.toArray(String[]::new))).as("%s", output).isEqualTo(exitCode);
+        assertThat(GrapeCli.run(writer, writer, words.toArray(String[]::new)))
+                .as("%s", output)
+                .isEqualTo(exitCode);
         return output.toString();
     }
 
@@ -113,7 +117,8 @@ class MigrateCommandTest {
                 throw new GrapeException(ErrorCode.IO_FAILURE, "interrupted");
             }
         });
-        assertThatThrownBy(() -> migrate.run(ClientConfig.of(endpoint), name)).hasMessageContainingAll("interrupted", "Progress is saved")
+        assertThatThrownBy(() -> migrate.run(ClientConfig.of(endpoint), name))
+                .hasMessageContainingAll("interrupted", "Progress is saved")
                 .cause()
                 .hasNoSuppressedExceptions();
     }
@@ -123,13 +128,17 @@ class MigrateCommandTest {
     }
 
     private static List<Point> numbered(int count) {
-        return IntStream.range(0, count).mapToObj(id -> Point.of(id, new float[] {id, 0.1f}, Map.of("n", id))).toList();
+        return IntStream.range(0, count)
+                .mapToObj(id -> Point.of(id, new float[] {id, 0.1f}, Map.of("n", id)))
+                .toList();
     }
 
     private static List<Point> points(CollectionClient collection) {
         List<Point> points = new ArrayList<>();
-        collection.scrollAll(ScrollRequest.all().limit(1000).withVectors(VectorSelector.ALL))
-                .forEach(hit -> points.add(new Point(hit.id(), hit.vectors(), Payloads.parse(Payloads.toBytes(hit.payload())))));
+        collection
+                .scrollAll(ScrollRequest.all().limit(1000).withVectors(VectorSelector.ALL))
+                .forEach(hit -> points.add(
+                        new Point(hit.id(), hit.vectors(), Payloads.parse(Payloads.toBytes(hit.payload())))));
         return points;
     }
 
@@ -166,16 +175,21 @@ class MigrateCommandTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keepsEqualIdsOfDifferentShardKeysAndEmptyKeys(boolean usesGrpc) {
-        CollectionClient tenants = source.on(source.createCollection("tenants", CollectionSchema.of(2, Metric.COSINE).sharding(Sharding.BY_KEY)));
+        CollectionClient tenants = source.on(source.createCollection(
+                "tenants", CollectionSchema.of(2, Metric.COSINE).sharding(Sharding.BY_KEY)));
         List<ShardKey> keys = List.of(ShardKey.of(1), ShardKey.of("1"), ShardKey.of("empty"));
         tenants.createShardKeys(keys);
         tenants.withShardKey(keys.get(0)).upsert(numbered(40));
-        List<Point> others = IntStream.range(0, 3).mapToObj(id -> Point.of(id, new float[] {0, 1})).toList();
+        List<Point> others = IntStream.range(0, 3)
+                .mapToObj(id -> Point.of(id, new float[] {0, 1}))
+                .toList();
         tenants.withShardKey(keys.get(1)).upsert(others);
 
         assertThat(migrate(ExitCode.OK, transport(usesGrpc))).contains("both sides have 43 points");
 
-        assertThat(keys).map(key -> target.on("tenants").withShardKey(key).count().points()).containsExactly(40L, 3L, 0L);
+        assertThat(keys)
+                .map(key -> target.on("tenants").withShardKey(key).count().points())
+                .containsExactly(40L, 3L, 0L);
         assertThat(points(target.on("tenants").withShardKey(keys.get(1)))).isEqualTo(others);
     }
 
@@ -191,7 +205,9 @@ class MigrateCommandTest {
         large.delete(0, 1, 5999);
         target.on("large").delete(0, 1);
 
-        assertThat(migrate(ExitCode.OK, transport(true))).contains("Resumed after").doesNotContain("Copied 5,997");
+        assertThat(migrate(ExitCode.OK, transport(true)))
+                .contains("Resumed after")
+                .doesNotContain("Copied 5,997");
 
         assertThat(points(target.on("large"))).isEqualTo(points(large));
         assertThat(state).isEmptyDirectory();
@@ -207,7 +223,11 @@ class MigrateCommandTest {
         List<Point> before = points(copy);
 
         assertThat(migrate(ExitCode.CHECK_FAILED))
-                .contains("4 points, but the copy has 3", "lacks point 0", "point 1 has a different payload", "point 2 has a different vector")
+                .contains(
+                        "4 points, but the copy has 3",
+                        "lacks point 0",
+                        "point 1 has a different payload",
+                        "point 2 has a different vector")
                 .doesNotContain("point 3");
 
         assertThat(points(copy)).isEqualTo(before);
@@ -222,12 +242,15 @@ class MigrateCommandTest {
 
         assertThat(migrate(ExitCode.OK)).contains("both sides have 30 points");
 
-        assertThat(SchemaCodec.encode(target.collection("strict").schema()).toString()).contains("\"max_query_limit\":7");
+        assertThat(SchemaCodec.encode(target.collection("strict").schema()).toString())
+                .contains("\"max_query_limit\":7");
     }
 
     @Test
     void expiryAndStrictModeWaitUntilTheCopyMatches() {
-        CollectionSchema schema = CollectionSchema.of(2, Metric.DOT).withExpiry("until").options(StrictMode.enabled(true).toOptions());
+        CollectionSchema schema = CollectionSchema.of(2, Metric.DOT)
+                .withExpiry("until")
+                .options(StrictMode.enabled(true).toOptions());
         source.on(source.createCollection("sessions", schema)).upsert(numbered(3));
         try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", 0)) {
             copyHalf(remote, "sessions");
@@ -264,11 +287,13 @@ class MigrateCommandTest {
             assertThat(target.on(name).describe().schema().expiryField()).isNull();
         }
 
-        assertThat(Import.into(name).create(!isInterrupted).run(config, file).points()).isEqualTo(30);
+        assertThat(Import.into(name).create(!isInterrupted).run(config, file).points())
+                .isEqualTo(30);
 
         CollectionSchema finished = target.on(name).describe().schema();
         assertThat(finished.expiryField()).isEqualTo(schema.expiryField());
-        assertThat(StrictMode.of(finished).limit(StrictMode.Limit.UPSERT_MAX_BATCHSIZE)).isEqualTo(1);
+        assertThat(StrictMode.of(finished).limit(StrictMode.Limit.UPSERT_MAX_BATCHSIZE))
+                .isEqualTo(1);
         assertThat(finished.metadata()).isEqualTo(schema.metadata());
     }
 
@@ -296,7 +321,9 @@ class MigrateCommandTest {
     @Test
     void indexesAreComparedByTypeButNotByExplicitDefaults() {
         CollectionSchema plain = CollectionSchema.of(2, Metric.DOT);
-        source.createCollection("indexed", plain.withIndex("a", PayloadIndex.of(IndexType.TEXT).explicitDefaults(List.of("lowercase"))));
+        source.createCollection(
+                "indexed",
+                plain.withIndex("a", PayloadIndex.of(IndexType.TEXT).explicitDefaults(List.of("lowercase"))));
         assertThat(migrate(ExitCode.OK)).contains("Verified");
         target.on("indexed").createIndex("a", IndexType.KEYWORD);
         assertThat(migrate(ExitCode.CHECK_FAILED)).contains("lacks the payload index 'a' of type text");

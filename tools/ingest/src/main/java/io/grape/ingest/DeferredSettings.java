@@ -54,7 +54,8 @@ record DeferredSettings(ObjectNode json) {
             changes.add(new SchemaChange.SetOptions(new StrictMode(strict).toOptions()));
         }
         if (json.has(EXPIRY_FIELD)) {
-            changes.add(new SchemaChange.SetExpiry(PayloadPath.parse(json.path(EXPIRY_FIELD).asString(""))));
+            changes.add(new SchemaChange.SetExpiry(
+                    PayloadPath.parse(json.path(EXPIRY_FIELD).asString(""))));
         }
         changes.add(new SchemaChange.SetMetadata(Trees.object().putNull(markerName)));
         collection.alter(changes);

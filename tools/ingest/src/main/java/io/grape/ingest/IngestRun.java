@@ -86,8 +86,13 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
         try (CheckpointLock _ = CheckpointLock.acquire(settings.checkpoint())) {
             IngestCheckpoint saved = loadCheckpoint();
             Destination destination = prepare(saved, progress);
-            IngestResult result = retry(settings, saved, progress, startNs, (isFirst, from, listener) ->
-                    attempt(destination, isFirst ? destination.lanes() : currentLanes(config), from, listener));
+            IngestResult result = retry(
+                    settings,
+                    saved,
+                    progress,
+                    startNs,
+                    (isFirst, from, listener) ->
+                            attempt(destination, isFirst ? destination.lanes() : currentLanes(config), from, listener));
             enableDeferredSettings(destination.collection(), progress);
             return result;
         }
@@ -114,7 +119,8 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
 
     /** Runs a {@link FileIngest} from a checkpoint, or from the start if that is null. */
     interface Attempt {
-        IngestResult run(boolean isFirst, @Nullable IngestCheckpoint from, ProgressListener progress) throws IOException;
+        IngestResult run(boolean isFirst, @Nullable IngestCheckpoint from, ProgressListener progress)
+                throws IOException;
     }
 
     /** Repeats an attempt that failed because shards have migrated, as long as it makes progress. */
@@ -143,7 +149,8 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                 if (saved.rows() > rows) {
                     rows = saved.rows();
                     lastProgressNs = System.nanoTime();
-                } else if (System.nanoTime() - lastProgressNs > settings.stallTimeout().toNanos()) {
+                } else if (System.nanoTime() - lastProgressNs
+                        > settings.stallTimeout().toNanos()) {
                     throw ex;
                 }
                 LockSupport.parkNanos(RETRY_DELAY_NS);
@@ -285,8 +292,9 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
     /** Suggests only the vectors of the collection that can hold the column. */
     private static String remedy(VectorField field, CollectionInfo collection) {
         List<String> options = collection.schema().columns().stream()
-                .filter(column -> column.spec().kind().name().equals(field.kind().name())
-                        && column.spec().dimension() == field.dimension())
+                .filter(column ->
+                        column.spec().kind().name().equals(field.kind().name())
+                                && column.spec().dimension() == field.dimension())
                 .map(column -> Suggestions.option("--vector-column", column.name() + "=" + field.source()))
                 .toList();
         return "; add it, or " + (options.isEmpty() ? "import into a new collection" : "choose from " + options);

@@ -107,7 +107,8 @@ public final class Migrate {
             if (!marker.has("copied")) {
                 collection.createShardKeys(source.description().shardKeys());
                 IngestSettings settings = settings(Ids.hash(marker.path("run").asString("")));
-                copied = copyPoints(anonymous, info, IngestLanes.of(client.shards().table()), settings);
+                copied = copyPoints(
+                        anonymous, info, IngestLanes.of(client.shards().table()), settings);
                 collection.setMetadata(Map.of(MARKER, marker.deepCopy().put("copied", true)));
             }
             createAliases(client, info.name());
@@ -118,8 +119,11 @@ public final class Migrate {
     }
 
     private CollectionInfo create(GrapeClient client, String name, String identity) {
-        ObjectNode marker = Trees.object().put("source", identity).put("run", UUID.randomUUID().toString());
-        return client.createNewCollection(name, DeferredSettings.omit(source.description().schema(), MARKER, marker));
+        ObjectNode marker = Trees.object()
+                .put("source", identity)
+                .put("run", UUID.randomUUID().toString());
+        return client.createNewCollection(
+                name, DeferredSettings.omit(source.description().schema(), MARKER, marker));
     }
 
     /** A copy that differs must stay as it is, and unrestricted, so that it can be examined and repaired. */
@@ -134,7 +138,8 @@ public final class Migrate {
     }
 
     private IngestSettings settings(UUID run) throws IOException {
-        Path directory = stateDirectory == null ? ImportFiles.stateDirectory() : Files.createDirectories(stateDirectory);
+        Path directory =
+                stateDirectory == null ? ImportFiles.stateDirectory() : Files.createDirectories(stateDirectory);
         return new IngestSettings(
                 Import.DEFAULT_IN_FLIGHT,
                 maxRate,
@@ -145,19 +150,23 @@ public final class Migrate {
                 directory.resolve(run + ".rejects.jsonl"));
     }
 
-    private IngestResult copyPoints(ClientConfig config, CollectionInfo info, IngestLanes firstLanes, IngestSettings settings)
+    private IngestResult copyPoints(
+            ClientConfig config, CollectionInfo info, IngestLanes firstLanes, IngestSettings settings)
             throws IOException {
         try (IngestRun.CheckpointLock _ = IngestRun.CheckpointLock.acquire(settings.checkpoint())) {
-            return IngestRun.retry(settings, load(settings.checkpoint()), listener, System.nanoTime(), (isFirst, from, progress) -> {
-                IngestLanes lanes = isFirst ? firstLanes : IngestRun.currentLanes(config);
-                long clientId = UUID.randomUUID().getMostSignificantBits();
-                IngestCheckpoint start =
-                        from == null ? IngestCheckpoint.initial("", clientId) : from.withoutDeduplication(clientId);
-                try (GrapeClient writer = IngestRun.connect(config, clientId, settings, lanes)) {
-                    Plan plan = new Plan(source, Math.min(Import.DEFAULT_BATCH, writer.maxBatchPoints()));
-                    return new FileIngest(writer, info, plan, settings, progress, start.withLanes(lanes), lanes).run();
-                }
-            });
+            return IngestRun.retry(
+                    settings, load(settings.checkpoint()), listener, System.nanoTime(), (isFirst, from, progress) -> {
+                        IngestLanes lanes = isFirst ? firstLanes : IngestRun.currentLanes(config);
+                        long clientId = UUID.randomUUID().getMostSignificantBits();
+                        IngestCheckpoint start = from == null
+                                ? IngestCheckpoint.initial("", clientId)
+                                : from.withoutDeduplication(clientId);
+                        try (GrapeClient writer = IngestRun.connect(config, clientId, settings, lanes)) {
+                            Plan plan = new Plan(source, Math.min(Import.DEFAULT_BATCH, writer.maxBatchPoints()));
+                            return new FileIngest(writer, info, plan, settings, progress, start.withLanes(lanes), lanes)
+                                    .run();
+                        }
+                    });
         }
     }
 
@@ -177,7 +186,8 @@ public final class Migrate {
             if (owner.isEmpty()) {
                 client.updateAliases(AliasAction.create(alias, name));
             } else if (!owner.get().name().equals(name)) {
-                listener.onNote("Alias '" + alias + "' is not copied, because it names collection '" + owner.get().name() + "'");
+                listener.onNote("Alias '" + alias + "' is not copied, because it names collection '"
+                        + owner.get().name() + "'");
             }
         }
     }

@@ -111,7 +111,8 @@ public final class Alternatives {
             if (term instanceof Filter.Not not && not.filter() instanceof Filter.Match) {
                 excluded.add(not.filter());
             } else if (!(term instanceof Filter.Match match)
-                    || operands.computeIfAbsent(typeAndPath(match), _ -> new HashSet<>()).add(match.value())) {
+                    || operands.computeIfAbsent(typeAndPath(match), _ -> new HashSet<>())
+                            .add(match.value())) {
                 kept.add(term);
             }
         }

@@ -52,7 +52,6 @@ public final class CompiledFilter {
     /** Cost of analyzing one character of stored text. */
     private static final int ANALYSIS_COST = 256;
 
-
     private final CollectionSchema schema;
     private final PayloadReader payloads = new PayloadReader();
     private final Map<TextAnalysis, TextAnalyzer> analyzers;

@@ -56,6 +56,8 @@ public final class FilterCost {
     }
 
     private static int testsOfEach(List<Filter> filters, int factoredEqualities) {
-        return filters.stream().mapToInt(filter -> tests(filter, factoredEqualities)).sum();
+        return filters.stream()
+                .mapToInt(filter -> tests(filter, factoredEqualities))
+                .sum();
     }
 }

@@ -127,7 +127,9 @@ class PoisonWritesTest {
     void conditionsThatAreTestedInTurnAreCappedBeforeTheLog() {
         leader.activate(FeatureVersion.RELEASE_0_3);
         leader.store(1, "{\"a\":7}");
-        List<Filter> equalities = IntStream.range(0, 10_001).<Filter>mapToObj(i -> field("a").eq(i)).toList();
+        List<Filter> equalities = IntStream.range(0, 10_001)
+                .<Filter>mapToObj(i -> field("a").eq(i))
+                .toList();
 
         assertThat(List.<Update>of(
                         Update.delete(where(new Filter.AtLeast(2, equalities))),
@@ -136,7 +138,8 @@ class PoisonWritesTest {
                 .allSatisfy(update -> assertThat(leader.submit(update))
                         .startsWith("refused WRITE_TOO_EXPENSIVE")
                         .contains("conditions in turn"));
-        assertThat(leader.submit(Update.delete(where(new Filter.AtLeast(1, equalities))))).isEqualTo("1");
+        assertThat(leader.submit(Update.delete(where(new Filter.AtLeast(1, equalities)))))
+                .isEqualTo("1");
     }
 
     @Test

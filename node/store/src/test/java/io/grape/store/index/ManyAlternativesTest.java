@@ -76,7 +76,9 @@ class ManyAlternativesTest {
 
     @Test
     void longListsOfEqualitiesAreAdmittedAndCheap() {
-        List<Filter> equalities = IntStream.range(0, 100_000).<Filter>mapToObj(i -> field("b").eq(i)).toList();
+        List<Filter> equalities = IntStream.range(0, 100_000)
+                .<Filter>mapToObj(i -> field("b").eq(i))
+                .toList();
         Filter negations = Filter.allOf(equalities.stream().map(Filter::not).toList());
         Filter repeated = Filter.allOf(Collections.nCopies(100_000, equalities.get(7)));
 
