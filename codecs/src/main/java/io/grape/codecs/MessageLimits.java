@@ -17,8 +17,11 @@ public final class MessageLimits {
     /** The maximum number of results of one search. */
     public static final int MAX_K = 1 << 14;
 
-    /** The maximum number of points that a retrieve or scroll reads from one snapshot. */
+    /** The maximum number of points that a retrieve or scroll reads in one round trip. */
     public static final int MAX_PAGE_POINTS = 1 << 16;
+
+    /** Replaces {@link #MAX_PAGE_POINTS} for the listing of ids and versions against which pages are checked. */
+    public static final int MAX_LISTED_POINTS = 1 << 18;
 
     /** The maximum number of hits that one {@code SearchBatch} message may request. Clients split larger batches. */
     public static final int MAX_BATCH_HITS = 2 * MAX_K;

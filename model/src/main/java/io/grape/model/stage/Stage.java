@@ -18,6 +18,12 @@ public sealed interface Stage {
     /** Maximum number of stages in one request. */
     int MAX_PER_REQUEST = 256;
 
+    /**
+     * Marks a read in id order, which has no other use for a seed, as the listing of ids and versions against which
+     * several pages are checked. It gets a larger page.
+     */
+    long LISTING_SEED = Long.MIN_VALUE;
+
     /** Returns the shard keys that the stage reads, or null for the whole collection. */
     default @Nullable ShardKeySelector shardKey() {
         return null;

@@ -164,7 +164,7 @@ class LargeRequestsSystemTest {
     }
 
     @Test
-    void splitBatchesKeepTheirOrder() {
+    void longBatchesKeepTheirOrder() {
         CollectionInfo line = client.createCollection("line", 1, Metric.EUCLIDEAN);
         PointBatch batch = new PointBatch(1);
         // More points than one message can list.

@@ -5,9 +5,11 @@ import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.PlainMessages;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
@@ -23,11 +25,14 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Update;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.platform.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -139,6 +144,77 @@ class UpdatesSystemTest {
             assertThat(points.getLast().version()).isEqualTo(points.getFirst().version());
         }
         client.dropCollection("one-page");
+    }
+
+    @Test
+    void readOfSeveralPagesSeesAllOrNoneOfEachWrite() {
+        CollectionClient paged = client.on(client.createCollection("paged", CollectionSchema.empty()));
+        for (long id = 10; id < 30; id++) {
+            paged.upsert(Point.of(id).payload(Map.of("text", "x".repeat(1_000_000))));
+        }
+        paged.upsert(Point.of(0), Point.of(1), Point.of(40));
+        // Each write changes a point in both pages, and moves a third from one page to the other.
+        AtomicLong moving = new AtomicLong(1);
+        CollectionClient interleaved = paged.withHeapListener(_ -> {
+            long from = moving.getAndUpdate(id -> 40 - id);
+            paged.update(
+                    Update.increment(ids(0, 40), "n", 1), Update.delete(ids(from)), Update.upsert(Point.of(40 - from)));
+        });
+
+        List<Hit> retrieved = interleaved.retrieve(
+                RetrieveRequest.of(LongStream.rangeClosed(0, 40).toArray()).withVectors(VectorSelector.ALL));
+        List<Hit> scrolled = interleaved.scroll(ScrollRequest.all().limit(100)).points();
+
+        for (List<Hit> points : List.of(retrieved, scrolled)) {
+            assertThat(points.size()).isEqualTo(23);
+            List<Hit> written =
+                    points.stream().filter(hit -> !hit.payload().has("text")).toList();
+            assertThat(written).hasSize(3).allMatch(hit -> hit.version() == points.getFirst().version());
+            assertThat(written.getLast().payload()).isEqualTo(written.getFirst().payload());
+        }
+        client.dropCollection("paged");
+    }
+
+    @Test
+    void morePointsThanAMessageListsAreWrittenAndReadAtomically() {
+        CollectionInfo info = client.createCollection("long-batch", 1, Metric.EUCLIDEAN);
+        CollectionClient points = client.on(info);
+        long[] ids = LongStream.range(0, 66_000).toArray();
+        int last = ids.length - 1;
+        PointBatch batch = new PointBatch(1);
+        LongStream.of(ids).forEach(id -> batch.add(id, new float[] {id}));
+        // The condition refers to the state before the batch.
+        batch.add(0, new float[] {-1}).ifAbsent();
+        assertThat(client.bulk().upsert(info, batch).inserted()).isEqualTo(ids.length);
+        assertThat(points.retrieve(RetrieveRequest.of(0).withVectors(VectorSelector.ALL)).getFirst().vector())
+                .containsExactly(-1f);
+
+        long[] expected = new long[ids.length];
+        Arrays.fill(expected, PointBatch.ANY_VERSION);
+        expected[last] = 1;
+        assertThatThrownBy(() -> PlainMessages.delete(client, info, ids, expected))
+                .hasMessageContaining("expects version 1");
+        assertThat(versions(points, ids)).hasSize(1);
+
+        CollectionClient interleaved =
+                points.withHeapListener(_ -> points.update(Update.increment(ids(0, last), "n", 1)));
+        List<Hit> read = interleaved.retrieve(RetrieveRequest.of(ids));
+        assertThat(read.size()).isEqualTo(ids.length);
+        assertThat(read.getLast().version()).isEqualTo(read.getFirst().version());
+        client.dropCollection("long-batch");
+    }
+
+    @Test
+    void readThatIsTooLargeToCheckFailsOnlyIfItOverlapsAWrite() {
+        CollectionClient sparse = client.on(client.createCollection("unchecked", CollectionSchema.empty()));
+        RetrieveRequest request = RetrieveRequest.of(
+                LongStream.rangeClosed(0, MessageLimits.MAX_LISTED_POINTS).toArray());
+        CollectionClient interleaved = sparse.withHeapListener(_ -> sparse.upsert(Point.of(1)));
+
+        assertThatThrownBy(() -> interleaved.retrieve(request)).hasMessageContaining("request fewer points");
+        // Background entries, such as those of a checkpoint, also advance the log.
+        Wait.until("a read between two log entries", () -> catchThrowable(() -> sparse.retrieve(request)) == null);
+        client.dropCollection("unchecked");
     }
 
     private static List<Long> versions(CollectionClient collection, long[] ids) {

@@ -1,6 +1,7 @@
 package io.grape.client.internal.call;
 
 import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.client.collection.CountResult;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.QueryResult;
@@ -38,6 +39,7 @@ import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
 import io.grape.model.strict.StrictRules;
+import io.grape.shards.ShardTable;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -272,6 +274,24 @@ public final class QueryCall implements StageTransport {
     public boolean allowsGrouping() {
         // Both were added by the same feature version.
         return router.allowsCompactMessages();
+    }
+
+    @Override
+    public boolean needsOneSnapshot(Stage stage) {
+        List<ShardKey> keys = stage.namedKeys();
+        boolean hasOneGroup = router.table().soleOwner() != ShardTable.MULTIPLE_OWNERS;
+        // Nodes of release 0.2 cannot list enough versions at once.
+        return router.allowsCompactMessages() && (hasOneGroup || (keys != null && keys.size() == 1));
+    }
+
+    @Override
+    public boolean isUnchanged(Stage stage) {
+        if (options.consistency().kind() != Consistency.Kind.LINEARIZABLE) {
+            return false;
+        }
+        // A snapshot can be ahead of the position in its reply, but not of that of a later linearizable read.
+        send(List.of(new Stage.Count(Filter.all(), stage.shardKey())));
+        return lastPositions.size() == 1 && lastPositions.equals(firstPositions);
     }
 
     @Override

@@ -171,13 +171,13 @@ public final class Coordinator {
     }
 
     /**
-     * Like {@link #scroll}, but returns every point of an id that several shard keys have.
+     * Like {@link #scroll}, but returns every point of an id that several shard keys have, and may use several snapshots.
      *
      * @param from replaces the request's offset, unless it is null
      */
     public List<StageHit> scrollEveryPoint(ScrollRequest request, @Nullable IdPosition from) {
         Stage.Points stage = scrollStage(request);
-        return runner.run(
+        return runner.readPages(
                 from == null ? stage : stage.page(from, stage.request().limit()));
     }
 

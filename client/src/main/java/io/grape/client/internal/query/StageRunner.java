@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs stages and merges the groups' hits. Limits the memory that one call accumulates. */
@@ -45,13 +46,16 @@ final class StageRunner {
     /** Returns the points that exist, by the application's id. */
     Map<PointId, Hit> retrieve(RetrieveRequest request) {
         RetrieveRequest resolved = request.shardKey(new KeyResolver(transport).resolve(request.shardKey()));
+        List<StageHit> hits;
+        if (request.ids().size() > MessageLimits.MAX_PAGE_POINTS) {
+            hits = readPages(request.ids(), ids -> lookup(ids, resolved));
+            reconcile(lookup(request.ids(), resolved), hits);
+        } else {
+            hits = request.ids().isEmpty() ? List.of() : run(lookup(request.ids(), resolved));
+        }
         Map<PointId, Hit> found = new HashMap<>();
-        for (int first = 0; first < request.ids().size(); first += MessageLimits.MAX_PAGE_POINTS) {
-            List<PointId> ids =
-                    request.ids().subList(first, Math.min(request.ids().size(), first + MessageLimits.MAX_PAGE_POINTS));
-            for (StageHit hit : run(lookup(ids, resolved))) {
-                found.put(hit.pointId(), hit.toHit(request.withVectors()));
-            }
+        for (StageHit hit : hits) {
+            found.put(hit.pointId(), hit.toHit(request.withVectors()));
         }
         return found;
     }
@@ -73,17 +77,52 @@ final class StageRunner {
     List<Merged> run(List<Stage.Points> stages) {
         List<Merged> results = send(stages);
         for (int i = 0; i < stages.size(); i++) {
-            Stage.Points stage = stages.get(i);
-            List<StageHit> hits = results.get(i).hits();
-            IdPosition next = results.get(i).next();
-            while (next != null && hits.size() < stage.request().limit()) {
-                Merged page = send(List.of(stage.page(next, stage.request().limit() - hits.size())))
-                        .getFirst();
-                hits.addAll(page.hits());
-                next = page.next();
+            if (appendPages(stages.get(i), results.get(i))) {
+                reconcile(stages.get(i), results.get(i).hits());
             }
         }
         return results;
+    }
+
+    /** Runs a stage whose pages need not share a snapshot. */
+    List<StageHit> readPages(Stage.Points stage) {
+        Merged first = send(List.of(stage)).getFirst();
+        appendPages(stage, first);
+        return first.hits();
+    }
+
+    /** Reads any number of ids, with a stage for each page of them. */
+    List<StageHit> readPages(List<PointId> ids, Function<List<PointId>, Stage.Points> stageOf) {
+        List<StageHit> hits = new ArrayList<>();
+        for (int first = 0; first < ids.size(); first += MessageLimits.MAX_PAGE_POINTS) {
+            int end = Math.min(ids.size(), first + MessageLimits.MAX_PAGE_POINTS);
+            hits.addAll(readPages(stageOf.apply(ids.subList(first, end))));
+        }
+        return hits;
+    }
+
+    /** Adds the remaining pages to the hits of the first, and returns whether there were any. */
+    private boolean appendPages(Stage.Points stage, Merged first) {
+        List<StageHit> hits = first.hits();
+        IdPosition next = first.next();
+        boolean hasAppended = false;
+        while (next != null && hits.size() < stage.request().limit()) {
+            Merged page = send(List.of(stage.page(next, stage.request().limit() - hits.size())))
+                    .getFirst();
+            hits.addAll(page.hits());
+            next = page.next();
+            hasAppended = true;
+        }
+        return hasAppended;
+    }
+
+    /** Replaces the hits of several pages with those of one snapshot, if the stage needs that. */
+    private void reconcile(Stage.Points stage, List<StageHit> hits) {
+        if (stage.groupBy() == null && transport.needsOneSnapshot(stage) && !transport.isUnchanged(stage)) {
+            List<StageHit> reconciled = new PageReconciler(transport, this, stage).reconcile(hits);
+            hits.clear();
+            hits.addAll(reconciled);
+        }
     }
 
     private List<Merged> send(List<Stage.Points> stages) {
@@ -110,6 +149,7 @@ final class StageRunner {
                 repeated.put(i, stages.get(i).statistics(total));
             } else {
                 merged[i] = merge(stages.get(i), replies, i);
+                retain(merged[i].hits());
             }
         }
         Iterator<Merged> weighted = send(List.copyOf(repeated.values())).iterator();
@@ -136,7 +176,7 @@ final class StageRunner {
         return total;
     }
 
-    private Merged merge(Stage.Points stage, Map<Integer, List<StageResult>> replies, int index) {
+    static Merged merge(Stage.Points stage, Map<Integer, List<StageResult>> replies, int index) {
         List<StageHit> hits = new ArrayList<>();
         Map<Integer, StagePlan> plans = new TreeMap<>();
         Metric metric = Metric.DOT;
@@ -161,7 +201,6 @@ final class StageRunner {
         if (grouping != null) {
             hits.sort(Ranking.of(stage, metric));
             List<StageHit> selected = grouping.select(hits);
-            retain(selected);
             return new Merged(selected, metric, null, plans);
         }
         if (next != null) {
@@ -179,7 +218,6 @@ final class StageRunner {
         if (isSample) {
             best.replaceAll(hit -> hit.rescored(hit.score()));
         }
-        retain(best);
         return new Merged(best, metric, next, plans);
     }
 

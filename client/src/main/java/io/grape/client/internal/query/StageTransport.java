@@ -17,6 +17,16 @@ public interface StageTransport {
     /** Returns whether every node applies {@link Stage.Points#grouping}. */
     boolean allowsGrouping();
 
+    /** Returns whether a stage reads one shard key or the only data group, and so must see atomic writes whole. */
+    default boolean needsOneSnapshot(Stage stage) {
+        return false;
+    }
+
+    /** Returns true only if the group of a stage has committed nothing since its first reply. May take a round trip. */
+    default boolean isUnchanged(Stage stage) {
+        return false;
+    }
+
     /** Throws {@code TIMED_OUT} if the call has expired or has been cancelled. */
     void checkDeadline();
 

@@ -5,6 +5,7 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.session.ReplyHandler;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.DeleteEncoder;
@@ -12,10 +13,15 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.model.PointId;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.agrona.ExpandableArrayBuffer;
@@ -32,20 +38,46 @@ final class PlainWrites {
                 .mapToObj(point -> new PointId(batch.idHigh(point), batch.id(point)))
                 .toList();
         int fixedBytes = UpsertEncoder.PointsEncoder.sbeBlockLength() + batch.dimension() * Float.BYTES;
-        return of(
+        Write divided = of(
                 collection.id(),
                 ids,
                 point -> fixedBytes + batch.payloadLength(point),
                 (request, positions) -> request.upsert(collection, batch, positions));
+        Function<List<Integer>, Update> operationAt = positions -> Update.upsert(
+                positions.stream().map(point -> WholeBatch.pointAt(batch, point)).toList());
+        return wholeIfRequired(collection, ids, batch.encodedLength(), batch::expectedVersion, operationAt, divided);
     }
 
     static Write delete(CollectionInfo collection, long[] ids, long @Nullable [] versions) {
-        return of(
+        List<PointId> points = PointId.list(ids);
+        Write divided = of(
                 collection.id(),
-                PointId.list(ids),
+                points,
                 point -> DELETED_POINT_BYTES,
                 (request, positions) -> request.delete(
                         collection, pick(ids, positions), versions == null ? null : pick(versions, positions)));
+        IntToLongFunction versionAt = point -> versions == null ? PointBatch.ANY_VERSION : versions[point];
+        Function<List<Integer>, Update> operationAt = positions ->
+                Update.delete(new Selector.Ids(positions.stream().map(points::get).toList()));
+        return wholeIfRequired(collection, points, deleteLength(ids.length), versionAt, operationAt, divided);
+    }
+
+    private static Write wholeIfRequired(
+            CollectionInfo collection,
+            List<PointId> ids,
+            long bytes,
+            IntToLongFunction versionAt,
+            Function<List<Integer>, Update> operationAt,
+            Write divided) {
+        return splitter -> {
+            // Encoded now in either case, because the caller may reuse its batch.
+            List<Write.Part> parts = divided.split(splitter);
+            if (!WholeBatch.isRequired(splitter, bytes)) {
+                return parts;
+            }
+            List<Update> updates = WholeBatch.toUpdates(ids, versionAt, operationAt);
+            return new WholeBatch(collection, ids, updates, parts).split(splitter);
+        };
     }
 
     /** Returns an upper bound on the size of a delete message. */
@@ -98,9 +130,14 @@ final class PlainWrites {
     /** Sends a write, and reports its outcome on the polling thread as if it were one message. */
     @SuppressWarnings("FutureReturnValueIgnored") // The dependent stage only forwards the outcome.
     static void send(RequestRouter router, Write write, ReplyHandler handler) {
-        new WriteCall(router, RequestView.ANY_NAME, handler::isCancelled)
-                .start(write)
-                .whenComplete((result, failure) -> router.core().schedule(0, () -> report(result, failure, handler)));
+        CompletableFuture<WriteResult> outcome;
+        try {
+            outcome = new WriteCall(router, RequestView.ANY_NAME, handler::isCancelled).start(write);
+        } catch (GrapeException invalid) {
+            router.core().schedule(0, () -> handler.onError(invalid.code(), String.valueOf(invalid.getMessage())));
+            return;
+        }
+        outcome.whenComplete((result, failure) -> router.core().schedule(0, () -> report(result, failure, handler)));
     }
 
     private static void report(WriteResult result, @Nullable Throwable failure, ReplyHandler handler) {

@@ -151,7 +151,10 @@ public final class StageExecutor {
             return grouped(new GroupRanker(context, stage, vectors, reader, this::reserve), reader);
         }
         RowRanker ranker = new RowRanker(context, stage, context.searcher().select(request.filter()));
-        int pagePoints = context.ownsAllShards() ? MessageLimits.MAX_PAGE_POINTS : maxK;
+        boolean isListing = stage.seed() == Stage.LISTING_SEED;
+        int solePagePoints = isListing ? MessageLimits.MAX_LISTED_POINTS : MessageLimits.MAX_PAGE_POINTS;
+        int solePageBytes = isListing ? Math.max(SOLE_PAGE_BYTES, maxBytes / 4 * 3) : SOLE_PAGE_BYTES;
+        int pagePoints = context.ownsAllShards() ? solePagePoints : maxK;
         List<RowRanker.Entry> entries =
                 ranker.rank(vectors, Math.min(request.limit(), isPaged ? pagePoints + 1 : maxK));
         // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
@@ -162,7 +165,7 @@ public final class StageExecutor {
                             + " (limits.max-k); request fewer hits, or scroll in id order");
         }
         List<StageHit> hits = new ArrayList<>();
-        long pageEnd = bytes + (context.ownsAllShards() ? SOLE_PAGE_BYTES : PAGE_BYTES);
+        long pageEnd = bytes + (context.ownsAllShards() ? solePageBytes : PAGE_BYTES);
         IdPosition next = null;
         for (RowRanker.Entry entry : entries) {
             if (isPaged && (hits.size() == pagePoints || bytes >= pageEnd)) {

@@ -166,6 +166,15 @@ class PoisonWritesTest {
     }
 
     @Test
+    void deleteOfAMillionIdsIsRefusedOnASmallHeap() {
+        long[] million = IntStream.range(0, 1_000_000).asLongStream().toArray();
+
+        assertThat(leader.submit(Update.delete(ids(million))))
+                .startsWith("refused WRITE_TOO_EXPENSIVE")
+                .contains("send fewer points, ids or values");
+    }
+
+    @Test
     void rewritingIsBoundedFromItsFeatureVersion() {
         leader.store(1, "{\"a\":\"" + "a".repeat(1 << 20) + "\"}");
         byte[] increments = encode(nCopies(70, Update.increment(ids(1), "n", 1)));
