@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The batch copies vectors and payloads when they are added, and the client copies the batch when it is submitted,
  * so both can be reused immediately. A reused batch allocates only when it needs to grow.
  *
- * <p>With one data group, a batch of up to 8 MiB is atomic. Any other batch is divided by Raft group, and
+ * <p>With one data group, a batch of up to 8 MiB is atomic. Above 65,534 points, its size is that of the
+ * equivalent update. Any other batch is divided by Raft group, and
  * at {@link MessageLimits#PART_BYTES} or {@link io.grape.client.GrapeClient#maxBatchPoints()}. A group's parts are written
  * in order. Atomicity and conditions apply to each part, and a failed part ends the write.
  *

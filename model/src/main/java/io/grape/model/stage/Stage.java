@@ -18,12 +18,6 @@ public sealed interface Stage {
     /** Maximum number of stages in one request. */
     int MAX_PER_REQUEST = 256;
 
-    /**
-     * Marks a read in id order, which has no other use for a seed, as the listing of ids and versions against which
-     * several pages are checked. It gets a larger page.
-     */
-    long LISTING_SEED = Long.MIN_VALUE;
-
     /** Returns the shard keys that the stage reads, or null for the whole collection. */
     default @Nullable ShardKeySelector shardKey() {
         return null;
@@ -59,6 +53,8 @@ public sealed interface Stage {
      *     version 3. If it lists no keys, only the best hit of each returned key is guaranteed, unless the plan is exact.
      * @param restriction limits the ranked points in addition to the filter, or null; needs feature version 3
      * @param distinctIds whether a query in id order returns only the first of the points that share an id
+     * @param isListing whether a query in id order lists the versions against which several pages are checked, and so
+     *     gets a larger page; needs feature version 3
      */
     record Points(
             QueryRequest request,
@@ -69,7 +65,8 @@ public sealed interface Stage {
             StageResult.@Nullable Statistics statistics,
             @Nullable Grouping grouping,
             @Nullable IdRestriction restriction,
-            boolean distinctIds)
+            boolean distinctIds,
+            boolean isListing)
             implements Stage {
         /** Creates a stage without a restriction, which may return an id once per shard key. */
         public Points(
@@ -80,7 +77,7 @@ public sealed interface Stage {
                 @Nullable PayloadPath groupBy,
                 StageResult.@Nullable Statistics statistics,
                 @Nullable Grouping grouping) {
-            this(request, prefetched, from, seed, groupBy, statistics, grouping, null, false);
+            this(request, prefetched, from, seed, groupBy, statistics, grouping, null, false, false);
         }
 
         /** Ranks all points. */
@@ -106,17 +103,20 @@ public sealed interface Stage {
                     statistics,
                     grouping,
                     restriction,
-                    distinctIds);
+                    distinctIds,
+                    isListing);
         }
 
         /** Returns a copy with the statistics of the whole collection. */
         public Points statistics(StageResult.Statistics total) {
-            return new Points(request, prefetched, from, seed, groupBy, total, grouping, restriction, distinctIds);
+            return new Points(
+                    request, prefetched, from, seed, groupBy, total, grouping, restriction, distinctIds, isListing);
         }
 
         /** Returns a copy with {@link #distinctIds}. */
         public Points distinct() {
-            return new Points(request, prefetched, from, seed, groupBy, statistics, grouping, restriction, true);
+            return new Points(
+                    request, prefetched, from, seed, groupBy, statistics, grouping, restriction, true, isListing);
         }
 
         @Override

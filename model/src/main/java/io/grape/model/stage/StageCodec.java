@@ -85,6 +85,9 @@ public final class StageCodec {
             node.set("from", PointCodec.encodeId(stage.from().id()))
                     .put("from_prefix", stage.from().keyPrefix());
         }
+        if (stage.isListing()) {
+            node.put("listing", true);
+        }
         if (stage.distinctIds()) {
             node.put("distinct_ids", true);
         }
@@ -143,7 +146,8 @@ public final class StageCodec {
                         node.hasNonNull("grouping") ? decodeGrouping(node.get("grouping")) : null,
                         node.hasNonNull("restriction") ? decodeRestriction(node.get("restriction")) : null,
                         node.hasNonNull("distinct_ids")
-                                && node.get("distinct_ids").booleanValue());
+                                && node.get("distinct_ids").booleanValue(),
+                        node.hasNonNull("listing") && node.get("listing").booleanValue());
             case "keys" -> new Stage.Keys(ReadCodec.decodeShardKey(node), fromPrefix(node));
             case "count" ->
                 new Stage.Count(

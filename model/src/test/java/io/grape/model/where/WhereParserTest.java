@@ -120,7 +120,8 @@ class WhereParserTest {
     @ParameterizedTest
     @ValueSource(strings = {"(", "not ", "nested(a, ", "a.", "a = 1 or "})
     void oversizedExpressionsGetAShortError(String part) {
-        assertThatThrownBy(() -> WhereParser.parse(part.repeat(20_000) + "a = 1"))
+        assertThatThrownBy(() -> WhereParser.parse(
+                        part.repeat(part.contains("or") ? Filter.MAX_TOTAL_CONDITIONS : 20_000) + "a = 1"))
                 .isInstanceOf(ModelException.class)
                 .message()
                 .hasSizeLessThan(500);

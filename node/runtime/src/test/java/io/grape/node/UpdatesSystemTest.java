@@ -169,7 +169,9 @@ class UpdatesSystemTest {
             assertThat(points.size()).isEqualTo(23);
             List<Hit> written =
                     points.stream().filter(hit -> !hit.payload().has("text")).toList();
-            assertThat(written).hasSize(3).allMatch(hit -> hit.version() == points.getFirst().version());
+            assertThat(written)
+                    .hasSize(3)
+                    .allMatch(hit -> hit.version() == points.getFirst().version());
             assertThat(written.getLast().payload()).isEqualTo(written.getFirst().payload());
         }
         client.dropCollection("paged");
@@ -186,7 +188,9 @@ class UpdatesSystemTest {
         // The condition refers to the state before the batch.
         batch.add(0, new float[] {-1}).ifAbsent();
         assertThat(client.bulk().upsert(info, batch).inserted()).isEqualTo(ids.length);
-        assertThat(points.retrieve(RetrieveRequest.of(0).withVectors(VectorSelector.ALL)).getFirst().vector())
+        assertThat(points.retrieve(RetrieveRequest.of(0).withVectors(VectorSelector.ALL))
+                        .getFirst()
+                        .vector())
                 .containsExactly(-1f);
 
         long[] expected = new long[ids.length];

@@ -75,8 +75,9 @@ final class PageReconciler {
     }
 
     private StageRunner.Merged list() {
-        QueryRequest versions = stage.request().withPayload(PayloadSelector.NONE).withVectors(VectorSelector.NONE);
-        Stage.Points listing = copy(versions, stage.prefetched(), Stage.LISTING_SEED);
+        QueryRequest versions =
+                stage.request().withPayload(PayloadSelector.NONE).withVectors(VectorSelector.NONE);
+        Stage.Points listing = copy(versions, stage.prefetched(), true);
         if (!contended.isEmpty()) {
             Stage.Points contents = among(List.copyOf(contended));
             try {
@@ -111,12 +112,12 @@ final class PageReconciler {
     }
 
     private Stage.Points among(List<PointId> ids) {
-        return copy(stage.request(), Stage.Points.among(ids, stage.request()).prefetched(), 0);
+        return copy(stage.request(), Stage.Points.among(ids, stage.request()).prefetched(), false);
     }
 
-    private Stage.Points copy(QueryRequest request, List<Map<PointId, Float>> ids, long seed) {
+    private Stage.Points copy(QueryRequest request, List<Map<PointId, Float>> ids, boolean isListing) {
         return new Stage.Points(
-                request, ids, stage.from(), seed, null, null, null, stage.restriction(), stage.distinctIds());
+                request, ids, stage.from(), 0, null, null, null, stage.restriction(), stage.distinctIds(), isListing);
     }
 
     private static GrapeException tooManyPoints(int maxPoints) {

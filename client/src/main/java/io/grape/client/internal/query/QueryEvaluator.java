@@ -157,7 +157,8 @@ final class QueryEvaluator {
             prefetched.add(scores);
         }
         long seed = request.query() instanceof Query.Sample ? Ranking.sampleSeed(seeds.getAsLong()) : 0;
-        return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null, null, node.restriction(), false);
+        return new Stage.Points(
+                request, prefetched, null, seed, node.groupBy(), null, null, node.restriction(), false, false);
     }
 
     private List<StageHit> finish(Node node, StageRunner.Merged merged, List<GroupPlan> plans) {

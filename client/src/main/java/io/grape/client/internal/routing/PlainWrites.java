@@ -43,8 +43,9 @@ final class PlainWrites {
                 ids,
                 point -> fixedBytes + batch.payloadLength(point),
                 (request, positions) -> request.upsert(collection, batch, positions));
-        Function<List<Integer>, Update> operationAt = positions -> Update.upsert(
-                positions.stream().map(point -> WholeBatch.pointAt(batch, point)).toList());
+        Function<List<Integer>, Update> operationAt = positions -> Update.upsert(positions.stream()
+                .map(point -> WholeBatch.pointAt(batch, point))
+                .toList());
         return wholeIfRequired(collection, ids, batch.encodedLength(), batch::expectedVersion, operationAt, divided);
     }
 
@@ -57,8 +58,8 @@ final class PlainWrites {
                 (request, positions) -> request.delete(
                         collection, pick(ids, positions), versions == null ? null : pick(versions, positions)));
         IntToLongFunction versionAt = point -> versions == null ? PointBatch.ANY_VERSION : versions[point];
-        Function<List<Integer>, Update> operationAt = positions ->
-                Update.delete(new Selector.Ids(positions.stream().map(points::get).toList()));
+        Function<List<Integer>, Update> operationAt = positions -> Update.delete(
+                new Selector.Ids(positions.stream().map(points::get).toList()));
         return wholeIfRequired(collection, points, deleteLength(ids.length), versionAt, operationAt, divided);
     }
 

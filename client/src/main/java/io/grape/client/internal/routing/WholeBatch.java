@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A plain upsert or delete that must be atomic, but has more points than its message can list. It is sent as one
  * {@code Update}.
  *
- * @param divided the same write as plain messages, for use if the cluster gains a group meanwhile
+ * @param divided the same write as plain messages, for use if the update exceeds a log entry or the cluster gains a group meanwhile
  */
 record WholeBatch(CollectionInfo collection, List<PointId> ids, List<Update> updates, List<Write.Part> divided)
         implements Write {
@@ -85,7 +85,10 @@ record WholeBatch(CollectionInfo collection, List<PointId> ids, List<Update> upd
         float[] vector = new float[batch.dimension()];
         byte[] components = new byte[vector.length * Float.BYTES];
         batch.copyVector(position, new UnsafeBuffer(components), 0);
-        ByteBuffer.wrap(components).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(vector);
+        ByteBuffer.wrap(components)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .asFloatBuffer()
+                .get(vector);
         byte[] payload = new byte[batch.payloadLength(position)];
         try {
             if (payload.length > 0) {
@@ -100,19 +103,11 @@ record WholeBatch(CollectionInfo collection, List<PointId> ids, List<Update> upd
 
     @Override
     public List<Part> split(Splitter splitter) {
-        if (!splitter.hasOneGroup()) {
+        long bytes = UpdateBatches.sizeWithin(updates, splitter.entryBytes());
+        if (!splitter.hasOneGroup() || bytes > splitter.entryBytes()) {
             return divided.stream()
                     .flatMap(part -> part.contents().split(splitter).stream())
                     .toList();
-        }
-        long bytes = UpdateBatches.sizeWithin(updates, splitter.entryBytes());
-        if (bytes > splitter.entryBytes()) {
-            throw new GrapeException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "the batch of " + ids.size() + " points needs at least " + bytes
-                            + " bytes as one update, but a log entry holds " + splitter.entryBytes()
-                            + "; nothing was written, so send at most "
-                            + splitter.router().maxWritePoints() + " points at once");
         }
         Splitter.Slice all = splitter.byOwner(collection.id(), ids).getFirst();
         ClientRequest request = splitter.router().request().update(collection, all.shards(), updates, (int) bytes);

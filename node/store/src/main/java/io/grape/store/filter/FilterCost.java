@@ -46,11 +46,11 @@ public final class FilterCost {
         Alternatives.Factored factored = Alternatives.factor(alternatives, factoredEqualities);
         int tests = testsOfEach(Alternatives.mergeEqualities(factored.others()), factoredEqualities);
         for (Alternatives.Branch branch : factored.branches()) {
-            int most = 0;
+            int longest = 0;
             for (List<Filter> remainders : branch.remainders().values()) {
-                most = Math.max(most, testsOfAny(remainders, factoredEqualities + 1));
+                longest = Math.max(longest, testsOfAny(remainders, factoredEqualities + 1));
             }
-            tests += 1 + most;
+            tests += 1 + longest;
         }
         return tests;
     }

@@ -151,9 +151,8 @@ public final class StageExecutor {
             return grouped(new GroupRanker(context, stage, vectors, reader, this::reserve), reader);
         }
         RowRanker ranker = new RowRanker(context, stage, context.searcher().select(request.filter()));
-        boolean isListing = stage.seed() == Stage.LISTING_SEED;
-        int solePagePoints = isListing ? MessageLimits.MAX_LISTED_POINTS : MessageLimits.MAX_PAGE_POINTS;
-        int solePageBytes = isListing ? Math.max(SOLE_PAGE_BYTES, maxBytes / 4 * 3) : SOLE_PAGE_BYTES;
+        int solePagePoints = stage.isListing() ? MessageLimits.MAX_LISTED_POINTS : MessageLimits.MAX_PAGE_POINTS;
+        int solePageBytes = stage.isListing() ? Math.max(SOLE_PAGE_BYTES, maxBytes / 4 * 3) : SOLE_PAGE_BYTES;
         int pagePoints = context.ownsAllShards() ? solePagePoints : maxK;
         List<RowRanker.Entry> entries =
                 ranker.rank(vectors, Math.min(request.limit(), isPaged ? pagePoints + 1 : maxK));
