@@ -366,6 +366,19 @@ class IdentityPitfallsTest extends PitfallTests {
     }
 
     @Test
+    void replicaReportsItsRepairUntilItEnds() {
+        TestReplica replica = replica(3).withLog(new HardState(2, -1, 1), 1, 1, 2, 2);
+        replica.log.corruptFrom(3);
+        replica.restart();
+        SentMessage.AppendReply during = single(replica.append(1, 3, 2, 1, 3, 2), SentMessage.AppendReply.class);
+        assertThat(during.isUnderRepair()).isOne();
+        replica.append(1, 3, 3, 2, 5, 2, 3);
+        replica.sync();
+        SentMessage.AppendReply after = single(replica.append(1, 3, 5, 3, 5), SentMessage.AppendReply.class);
+        assertThat(after.isUnderRepair()).isZero();
+    }
+
+    @Test
     void pitfall28RepairWaitsForALeaderBecauseTheLastEntriesMayBeLostWithoutTrace() {
         TestReplica replica = replicaWithUnknownLossAfterIndex2();
         replica.tick(500 * MS);

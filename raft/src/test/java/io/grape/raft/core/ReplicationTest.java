@@ -20,7 +20,7 @@ class ReplicationTest {
     void followerAcknowledgesEntriesOnceDurable() {
         TestReplica replica = new TestReplica(3);
         SentMessage.AppendReply reply = single(replica.append(1, 1, 0, 0, 1, 1, 1), SentMessage.AppendReply.class);
-        assertThat(reply).isEqualTo(new SentMessage.AppendReply(1, true, 1, ACCEPTED, 2, 1, -1, 0, 0));
+        assertThat(reply).isEqualTo(new SentMessage.AppendReply(1, true, 1, ACCEPTED, 2, 1, -1, 0, 0, 0));
         assertThat(replica.group.lastIndex()).isEqualTo(2);
         assertThat(replica.group.commitIndex()).isEqualTo(1);
         assertThat(replica.group.leaderNodeId()).isEqualTo(1);
@@ -46,7 +46,7 @@ class ReplicationTest {
             SentMessage.AppendReply reply = single(replica.append(1, 4, c[0], c[1], 0), SentMessage.AppendReply.class);
             assertThat(reply)
                     .as("prev=%d@%d", c[0], c[1])
-                    .isEqualTo(new SentMessage.AppendReply(1, false, 4, CONFLICT, 0, 1, c[2], c[3], 0));
+                    .isEqualTo(new SentMessage.AppendReply(1, false, 4, CONFLICT, 0, 1, c[2], c[3], 0, 0));
         }
     }
 

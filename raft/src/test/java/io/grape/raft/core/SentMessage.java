@@ -55,7 +55,8 @@ sealed interface SentMessage {
             long requestId,
             long hintTerm,
             long hintIndex,
-            int mayHaveLostEntries)
+            int mayHaveLostEntries,
+            int isUnderRepair)
             implements SentMessage {}
 
     record ReadRequest(int to, boolean onceDurable, long requestId) implements SentMessage {}
@@ -152,7 +153,8 @@ sealed interface SentMessage {
                         decoder.requestId(),
                         decoder.hintTerm(),
                         decoder.hintIndex(),
-                        decoder.mayHaveLostEntries());
+                        decoder.mayHaveLostEntries(),
+                        decoder.isUnderRepair());
             }
             case InstallSnapshotDecoder.TEMPLATE_ID ->
                 chunk(new InstallSnapshotDecoder().wrapAndApplyHeader(buffer, offset, header), to, onceDurable);
