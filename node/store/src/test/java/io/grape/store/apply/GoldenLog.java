@@ -42,6 +42,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Records how a release encodes and applies log entries. Each line of a golden log has three columns, separated by tabs: a
  * command for {@link #encode}, the entry (deflated, in Base64), and the outcome. In a command, {@code <<text*N>>} repeats text.
+ * A command that starts with {@code raw} only describes its entry, which must be supplied.
  *
  * <p>{@link #main} fills in the last two columns. Run it with the classes of the release, never those of a later build.
  */
@@ -50,9 +51,11 @@ final class GoldenLog implements AutoCloseable {
     private static final int COLLECTION = 1;
 
     private final StateMachineFixture replica;
+    private final long initialOwnershipHash;
 
     GoldenLog(Path directory) {
         replica = new StateMachineFixture(directory, 10);
+        initialOwnershipHash = replica.machine.shards().hash();
     }
 
     /** Rewrites the golden log at the first path, using the empty directory at the second. */
@@ -60,13 +63,9 @@ final class GoldenLog implements AutoCloseable {
         List<String> lines = new ArrayList<>();
         try (GoldenLog log = new GoldenLog(Path.of(paths[1]))) {
             for (String line : Files.readAllLines(Path.of(paths[0]))) {
-                String command = line.split("\t")[0];
-                byte[] frame = log.encode(REPETITION
-                        .matcher(command)
-                        .replaceAll(match ->
-                                Matcher.quoteReplacement(match.group(1).repeat(Integer.parseInt(match.group(2))))));
-                String entry = Base64.getEncoder()
-                        .encodeToString(new DeflaterInputStream(new ByteArrayInputStream(frame)).readAllBytes());
+                String[] columns = line.split("\t");
+                String command = columns[0];
+                String entry = command.startsWith("raw ") ? columns[1] : log.entryOf(command);
                 lines.add(String.join("\t", command, entry, log.apply(entry)));
             }
         }
@@ -82,9 +81,17 @@ final class GoldenLog implements AutoCloseable {
         int definitions = Arrays.deepHashCode(replica.machine.catalog().all().stream()
                 .map(Collection::encodedDefinition)
                 .toArray());
-        // The outcomes were recorded without shard ownership, which is constant here.
-        long hash = replica.hash() - 31 * replica.machine.shards().hash();
+        // The outcomes of 0.2.0 were recorded without shard ownership, so only its changes count.
+        long hash = replica.hash() - 31 * initialOwnershipHash;
         return "%s state=%x catalog=%x".formatted(reply.replaceAll("^0: | at .*", ""), hash, definitions);
+    }
+
+    private String entryOf(String command) throws IOException {
+        byte[] frame = encode(REPETITION
+                .matcher(command)
+                .replaceAll(match -> Matcher.quoteReplacement(match.group(1).repeat(Integer.parseInt(match.group(2))))));
+        return Base64.getEncoder()
+                .encodeToString(new DeflaterInputStream(new ByteArrayInputStream(frame)).readAllBytes());
     }
 
     private byte[] encode(String command) {
