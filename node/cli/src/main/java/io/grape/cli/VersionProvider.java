@@ -13,7 +13,7 @@ public final class VersionProvider implements IVersionProvider {
         return new String[] {"grape " + version() + " (Java " + Runtime.version() + ")"};
     }
 
-    /** Returns the version of Grape, for example 0.2.0. */
+    /** Returns the version of Grape, for example 0.3.0. */
     public static String version() {
         Properties properties = new Properties();
         try (InputStream resource = VersionProvider.class.getResourceAsStream("version.properties")) {

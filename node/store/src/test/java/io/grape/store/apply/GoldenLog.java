@@ -89,7 +89,8 @@ final class GoldenLog implements AutoCloseable {
     private String entryOf(String command) throws IOException {
         byte[] frame = encode(REPETITION
                 .matcher(command)
-                .replaceAll(match -> Matcher.quoteReplacement(match.group(1).repeat(Integer.parseInt(match.group(2))))));
+                .replaceAll(
+                        match -> Matcher.quoteReplacement(match.group(1).repeat(Integer.parseInt(match.group(2))))));
         return Base64.getEncoder()
                 .encodeToString(new DeflaterInputStream(new ByteArrayInputStream(frame)).readAllBytes());
     }
