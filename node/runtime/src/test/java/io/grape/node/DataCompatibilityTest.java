@@ -73,13 +73,13 @@ class DataCompatibilityTest {
                     .isTrue();
             for (Path home : List.of(data, recovered)) {
                 try (EmbeddedGrape grape = start(home, 100_000)) {
-                    verify(grape.client());
+                    verify(grape.client(), fixture.endsWith("data-0.2.0.zip"));
                 }
             }
         }
     }
 
-    private static void verify(GrapeClient client) {
+    private static void verify(GrapeClient client, boolean hasOriginalAnalysis) {
         CollectionClient films = client.on("current");
         assertThat(films.describe().name()).isEqualTo("films");
         assertThat(films.describe().points()).isEqualTo(POINTS);
@@ -104,7 +104,8 @@ class DataCompatibilityTest {
         assertThat(films.count(field("n").eq(1001)).points()).isOne();
         assertThat(films.count(field("title").text("film")).points()).isEqualTo(POINTS - 1);
         // The original analysis ends a word at a combining mark.
-        assertThat(films.count(field("title").text("film\u0301")).points()).isEqualTo(POINTS - 1);
+        assertThat(films.count(field("title").text("film\u0301")).points())
+                .isEqualTo(hasOriginalAnalysis ? POINTS - 1 : 0);
         assertThat(nearest(films, 50, 1)).isEqualTo(PointId.of(50));
         assertThat(nearest(films, -9, -9)).isEqualTo(PointId.of(LOGGED_ID));
 
