@@ -9,7 +9,9 @@ import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Replies;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.agrona.collections.Long2LongCounterMap;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,15 @@ final class AdmissionQueue {
     private final Replies replies;
     private final Queue<WaitingWrite> waiting = new ArrayDeque<>();
     private final Long2LongCounterMap writesBySession = new Long2LongCounterMap(0);
+    private final Set<RequestId> waitingIds = new HashSet<>();
     private long bytes;
+
+    /** Is the same for a request and its resends. */
+    private record RequestId(long sessionId, long correlationId) {
+        static RequestId of(RequestView request) {
+            return new RequestId(request.sessionId(), request.correlationId());
+        }
+    }
 
     /** Checks an update on the executor, and throws {@link GrapeException} to reject it. */
     @FunctionalInterface
@@ -75,11 +85,17 @@ final class AdmissionQueue {
     }
 
     private boolean enqueue(RequestView request, HostedGroup group) {
+        RequestId id = RequestId.of(request);
+        if (waitingIds.contains(id)) {
+            // The reply to the waiting copy also answers this resend, which would only lengthen the queue.
+            return true;
+        }
         if (waiting.size() == MAX_WRITES || bytes + request.length() > MAX_BYTES) {
             return false;
         }
         WaitingWrite write = new WaitingWrite(request, group);
         waiting.add(write);
+        waitingIds.add(id);
         writesBySession.incrementAndGet(request.sessionId());
         bytes += request.length();
         if (request.operation() == Operation.UPDATE) {
@@ -112,6 +128,7 @@ final class AdmissionQueue {
                 break;
             }
             waiting.remove();
+            waitingIds.remove(RequestId.of(write.request));
             writesBySession.decrementAndGet(write.request.sessionId());
             bytes -= write.request.length();
             if (verdict != ErrorCode.OK) {

@@ -26,6 +26,7 @@ class AdmissionQueueTest {
     private final HostedGroup group = new HostedGroup(1, null, () -> 0, new GroupStatus());
     private Runnable validation = () -> {};
     private boolean isPipelineFull;
+    private long correlationId;
     private final AdmissionQueue queue = new AdmissionQueue(
             tasks::add,
             (_, _) -> validation.run(),
@@ -81,6 +82,20 @@ class AdmissionQueueTest {
         assertThat(update(1, 128)).isTrue();
     }
 
+    @Test
+    void updateThatIsResentWhileItWaitsIsValidatedAndProposedOnce() {
+        update(1, 128);
+        assertThat(offer(128)).isTrue();
+        assertThat(tasks).hasSize(1);
+        validateNext();
+        assertThat(events).containsExactly("UPDATE of 1");
+
+        // The reply may have been lost, so a later copy must get one.
+        offer(128);
+        validateNext();
+        assertThat(events).containsExactly("UPDATE of 1", "UPDATE of 1");
+    }
+
     private void validateNext() {
         tasks.remove().run();
         queue.poll();
@@ -89,14 +104,16 @@ class AdmissionQueueTest {
     private boolean update(long session, int length) {
         new UpdateEncoder()
                 .wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
-                .sessionId(session);
+                .sessionId(session)
+                .correlationId(++correlationId);
         return offer(length);
     }
 
     private void delete(long session) {
         new DeleteEncoder()
                 .wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
-                .sessionId(session);
+                .sessionId(session)
+                .correlationId(++correlationId);
         offer(128);
     }
 
