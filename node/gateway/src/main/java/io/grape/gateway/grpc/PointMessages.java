@@ -1,5 +1,7 @@
 package io.grape.gateway.grpc;
 
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.key.ShardKey;
@@ -11,6 +13,9 @@ import io.qdrant.client.grpc.Collections;
 import io.qdrant.client.grpc.Common;
 import io.qdrant.client.grpc.Points;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -136,13 +141,27 @@ final class PointMessages {
         return output.build();
     }
 
-    /** Adds one component at a time, because {@code addAllData} takes them boxed. */
-    private static Points.DenseVector dense(float[] components) {
-        Points.DenseVector.Builder message = Points.DenseVector.newBuilder();
-        for (float component : components) {
-            message.addData(component);
+    private static Points.DenseVector dense(float[] values) {
+        return Points.DenseVector.newBuilder()
+                .setUnknownFields(packedFloats(Points.DenseVector.DATA_FIELD_NUMBER, values))
+                .build();
+    }
+
+    /**
+     * Encodes rows as one packed repeated field. Generated code would add and write them one component at a time. As an
+     * unknown field they are copied whole and have the same encoding, but the message's getters do not return them.
+     */
+    private static UnknownFieldSet packedFloats(int fieldNumber, float[]... rows) {
+        byte[] bytes = new byte[rows.length * rows[0].length * Float.BYTES];
+        FloatBuffer components =
+                ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer();
+        for (float[] row : rows) {
+            components.put(row);
         }
-        return message.build();
+        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(UnsafeByteOperations.unsafeWrap(bytes))
+                .build();
+        return UnknownFieldSet.newBuilder().addField(fieldNumber, field).build();
     }
 
     private static Points.VectorOutput vector(Vector vector) {
@@ -180,11 +199,7 @@ final class PointMessages {
         }
         float[][] rows =
                 vector instanceof Vector.Multi multi ? multi.rows() : new float[][] {((Vector.Dense) vector).values()};
-        for (float[] row : rows) {
-            for (float component : row) {
-                output.addData(component);
-            }
-        }
+        output.setUnknownFields(packedFloats(Points.VectorOutput.DATA_FIELD_NUMBER, rows));
         if (vector instanceof Vector.Multi) {
             output.setVectorsCount(rows.length);
         }
