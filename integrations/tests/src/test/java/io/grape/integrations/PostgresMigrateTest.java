@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +156,24 @@ class PostgresMigrateTest {
     }
 
     @Test
+    void unsuitableTableDoesNotStopTheOthers() throws Exception {
+        sql("""
+                CREATE TABLE a_without_key (v vector(2));
+                CREATE TABLE b_with_key (id int PRIMARY KEY, v vector(2));
+                INSERT INTO b_with_key VALUES (1, '[1,2]')
+                """);
+
+        assertThat(migrate(ExitCode.CHECK_FAILED))
+                .contains("--id-column", "Verified 'b_with_key'", "not copied: a_without_key");
+    }
+
+    @AfterEach
+    void dropTables() throws Exception {
+        sql(
+                "DROP SCHEMA IF EXISTS shop CASCADE; DROP TABLE IF EXISTS a_without_key, b_with_key, chunks, mixed, hidden");
+    }
+
+    @Test
     void resumesWithinACompositeKey() throws Exception {
         sql("""
                 CREATE TABLE chunks (n int, doc text, v vector(2), PRIMARY KEY (doc, n));
@@ -182,7 +201,7 @@ class PostgresMigrateTest {
 
         assertThat(migrate(ExitCode.CONFIGURATION, "--table=mixed")).contains("null or repeated in 1 rows");
         assertThat(migrate(ExitCode.CHECK_FAILED, "--table=mixed", "--id-column=name"))
-                .contains("1 points were rejected");
+                .contains("1 point was rejected");
         assertThat(migrate(ExitCode.FAULT, "--table=hidden")).contains("row-level security");
     }
 }

@@ -1,6 +1,8 @@
 package io.grape.cli;
 
 import io.grape.client.ClientConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.ingest.IngestResult;
 import io.grape.ingest.Migrate;
 import io.grape.ingest.MigrateResult;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code grape migrate}: copies from another database. Exits with 1 if a copy differs from its source. */
+/** {@code grape migrate}: copies from another database. Exits with 1 if a collection is skipped or its copy differs. */
 @Command(
         name = "migrate",
         mixinStandardHelpOptions = true,
@@ -112,14 +114,25 @@ final class MigrateCommand extends ClientCommand {
                 .noEffectIf(!isPostgres, "unless the source is PostgreSQL", "--id-column", "--metric");
         ClientConfig config = options.config().bulkLoad(bulk).build();
         List<MigrateResult> results = new ArrayList<>();
+        List<String> skipped = new ArrayList<>();
         try (RemoteSource remote = connect(isPostgres)) {
             for (String name : names.isEmpty() ? remote.names() : names) {
-                results.add(migrate(remote, name, config));
+                RemoteCollection collection = open(remote, name);
+                if (collection == null) {
+                    skipped.add(name);
+                } else {
+                    results.add(migrate(collection, name, config));
+                }
             }
         }
         if (output.isJson()) {
-            out().println(Trees.toJson(Trees.object("collections", Trees.array(results, MigrateCommand::toJson))));
+            out().println(Trees.toJson(Trees.object("collections", Trees.array(results, MigrateCommand::toJson))
+                    .set("skipped", Trees.array(skipped, Trees::scalar))));
             out().flush();
+        }
+        if (!skipped.isEmpty()) {
+            err().println("grape: not copied: " + String.join(", ", skipped));
+            return ExitCode.CHECK_FAILED;
         }
         if (results.isEmpty()) {
             err().println("grape: the source has no collections or tables with vectors; check its URL");
@@ -151,13 +164,26 @@ final class MigrateCommand extends ClientCommand {
         }
     }
 
-    private MigrateResult migrate(RemoteSource remote, String name, ClientConfig config) throws IOException {
+    /** Returns null for an unsuitable collection that the user did not name, so that the others are still copied. */
+    private @Nullable RemoteCollection open(RemoteSource remote, String name) {
+        err().println("Reading '" + name + "'");
+        err().flush();
+        try {
+            return remote.open(name);
+        } catch (GrapeException failure) {
+            if (!names.isEmpty() || failure.code() == ErrorCode.IO_FAILURE) {
+                throw failure;
+            }
+            err().println("  Skipped: " + failure.getMessage());
+            return null;
+        }
+    }
+
+    private MigrateResult migrate(RemoteCollection collection, String name, ClientConfig config) throws IOException {
         boolean isTerminal = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
                 .isPresent();
         ProgressLine progress = new ProgressLine(err(), isTerminal, System.nanoTime());
-        progress.onNote("Reading '" + name + "'");
-        RemoteCollection collection = remote.open(name);
         collection.description().notes().forEach(note -> progress.onNote("  " + note));
         MigrateResult result;
         try {

@@ -47,13 +47,17 @@ final class CopyCheck {
         CollectionInfo info = copy.describe();
         long sourcePoints = source.count();
         if (copied != null && copied.rejected() > 0) {
-            differences.add(copied.rejected() + " points were rejected; see " + copied.rejectsFile());
+            differences.add(copied.rejected() + (copied.rejected() == 1 ? " point was" : " points were")
+                    + " rejected; see " + copied.rejectsFile());
         }
         if (sourcePoints != info.points()) {
             differences.add("the source has " + sourcePoints + " points, but the copy has " + info.points());
         }
         RemoteCollection.Description expected = source.description();
-        requireAll("vector", vectors(expected.schema()), vectors(info.schema()));
+        if (!vectors(info.schema()).containsAll(vectors(expected.schema()))) {
+            differences.add("the source has the vectors " + vectors(expected.schema()) + ", but the copy has "
+                    + vectors(info.schema()));
+        }
         requireAll("payload index", indexes(expected.schema()), indexes(info.schema()));
         requireAll(
                 "alias",
