@@ -10,6 +10,9 @@ import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.index.StoreIndex;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -30,6 +33,7 @@ public final class AutomaticIndexAgent implements Agent {
     private final PeerSender peers;
     private final NanoClock clock;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final Map<Integer, Integer> lastLeaders = new HashMap<>();
     private long lastReportNs;
 
     /** Creates an agent that sends its reports through {@code peers}. */
@@ -50,17 +54,22 @@ public final class AutomaticIndexAgent implements Agent {
         for (HostedGroup group : groups.dataGroups()) {
             int leader = group.status().leaderNodeId();
             if (leader >= 0) {
-                group.data().catalog().all().forEach(collection -> report(group.groupId(), leader, collection));
+                boolean isNewLeader = !Objects.equals(lastLeaders.put(group.groupId(), leader), leader);
+                group.data()
+                        .catalog()
+                        .all()
+                        .forEach(collection -> report(group.groupId(), leader, isNewLeader, collection));
             }
         }
         return 0;
     }
 
-    private void report(int groupId, int leader, Collection collection) {
+    private void report(int groupId, int leader, boolean isNewLeader, Collection collection) {
         boolean isLeader = leader == groups.nodeId();
         StoreIndex index = collection.store().payloadIndex();
         byte[] demand = index.drainAutomaticDemand();
-        byte[] fields = isLeader ? index.encodeAutomatic() : demand;
+        // The previous leader may not have passed on the demand that it received.
+        byte[] fields = isLeader || isNewLeader ? index.encodeAutomatic() : demand;
         if (fields.length == 0) {
             return;
         }
