@@ -20,9 +20,11 @@ final class Runbook implements AutoCloseable {
         List<String> lines = Files.readAllLines(Path.of("../../docs/how-to", page));
         assertThat(lines).contains(heading);
         boolean inBlock = false;
-        for (String line : lines.subList(lines.indexOf(heading) + 1, lines.size())) {
+        for (int i = lines.indexOf(heading) + 1; i < lines.size(); i++) {
+            String line = lines.get(i);
             if (line.startsWith("```")) {
-                inBlock = line.equals("```sh");
+                // Requests with placeholders cannot run as they are, so their comment names the test that sends them.
+                inBlock = line.equals("```sh") && !lines.get(i - 1).contains("Test sends these requests");
             } else if (inBlock) {
                 commands.add(line);
             } else if (line.startsWith("#") && line.indexOf(' ') <= heading.indexOf(' ')) {
