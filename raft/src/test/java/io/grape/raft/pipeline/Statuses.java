@@ -12,6 +12,12 @@ public final class Statuses {
 
     /** Marks node 0 as a leader that is ready to serve, or as a follower of node 1. */
     public static void lead(GroupStatus status, boolean leads, long term) {
-        status.updateLeadership(leads ? 0 : 1, term, leads, leads ? 0 : Long.MAX_VALUE);
+        setLeader(status, 0, leads ? 0 : 1, term);
+    }
+
+    /** Tells the replica on {@code nodeId} of a leader that is ready to serve. */
+    public static void setLeader(GroupStatus status, int nodeId, int leaderId, long term) {
+        boolean leads = nodeId == leaderId;
+        status.updateLeadership(leaderId, term, leads, leads ? 0 : Long.MAX_VALUE);
     }
 }

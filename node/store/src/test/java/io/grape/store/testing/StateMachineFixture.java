@@ -13,6 +13,7 @@ import io.grape.vectors.PointStoreConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 
 /** Runs a state machine on real stores and records each response as a line of text. */
@@ -22,6 +23,11 @@ public final class StateMachineFixture implements AutoCloseable {
     private long index;
 
     public StateMachineFixture(Path directory, int maxClients) {
+        this(directory, maxClients, MappedStore::new);
+    }
+
+    /** Creates a fixture whose collections get their indexes from {@code newStore}. */
+    public StateMachineFixture(Path directory, int maxClients, Function<PointStore, MappedStore> newStore) {
         Replies recorder = new Replies() {
             @Override
             public void written(long session, long correlation, long entryIndex, int changed, boolean duplicate) {
@@ -38,7 +44,7 @@ public final class StateMachineFixture implements AutoCloseable {
                 replies.add(correlation + ": point " + point + " has " + currentVersion);
             }
         };
-        StoreFactory stores = (id, columns) -> new MappedStore(
+        StoreFactory stores = (id, columns) -> newStore.apply(
                 PointStore.open(PointStoreConfig.of(directory.resolve("collection" + id), columns, 1L << 30)));
         machine = TestMachines.data(stores, recorder, maxClients, 4);
     }
