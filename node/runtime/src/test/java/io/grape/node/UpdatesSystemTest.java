@@ -16,6 +16,7 @@ import io.grape.client.collection.WriteResult;
 import io.grape.codecs.MessageLimits;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
@@ -23,6 +24,7 @@ import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.update.Update;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.platform.testing.Wait;
@@ -149,6 +151,23 @@ class UpdatesSystemTest {
     @Test
     void readOfSeveralPagesSeesAllOrNoneOfEachWrite() {
         CollectionClient paged = client.on(client.createCollection("paged", CollectionSchema.empty()));
+        assertPagesShowOneSnapshot(paged);
+        client.dropCollection("paged");
+    }
+
+    @Test
+    void readOfSeveralPagesUnderAShardKeySeesOneSnapshotOfOnlyThatKey() {
+        CollectionClient all = client.on(
+                client.createCollection("paged-keys", CollectionSchema.empty().sharding(Sharding.BY_KEY)));
+        List<ShardKey> keys = List.of(ShardKey.of("read"), ShardKey.of("other"));
+        all.createShardKeys(keys);
+        all.withShardKey(keys.getLast())
+                .upsert(LongStream.rangeClosed(0, 40).mapToObj(Point::of).toList());
+        assertPagesShowOneSnapshot(all.withShardKey(keys.getFirst()));
+        client.dropCollection("paged-keys");
+    }
+
+    private static void assertPagesShowOneSnapshot(CollectionClient paged) {
         for (long id = 10; id < 30; id++) {
             paged.upsert(Point.of(id).payload(Map.of("text", "x".repeat(1_000_000))));
         }
@@ -174,7 +193,6 @@ class UpdatesSystemTest {
                     .allMatch(hit -> hit.version() == points.getFirst().version());
             assertThat(written.getLast().payload()).isEqualTo(written.getFirst().payload());
         }
-        client.dropCollection("paged");
     }
 
     @Test
