@@ -159,6 +159,10 @@ final class PendingOperation implements ReplyHandler {
 
     @Override
     public void onError(ErrorCode code, String text) {
+        if (code == ErrorCode.MALFORMED_MESSAGE) {
+            // No fault alters a message, and ignoring this would silently remove requests from the workload.
+            throw new IllegalStateException("a node could not decode a simulated request: " + text);
+        }
         if (code == ErrorCode.VERSION_MISMATCH) {
             // Retries get the same deduplicated outcome, so no attempt was executed. Only single-point writes are
             // conditional.

@@ -58,6 +58,7 @@ final class RequestWriter {
         byte[] payload = ("{\"v\":" + value + "}").getBytes(StandardCharsets.US_ASCII);
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, header);
         upsert.tableEpoch(ShardTable.FIRST_EPOCH).collectionId(collectionId).dimension(DIMENSION);
+        upsert.isBulk(BooleanType.FALSE);
         UpsertEncoder.PointsEncoder points = upsert.pointsCount(keys.length);
         for (long key : keys) {
             points.next()
