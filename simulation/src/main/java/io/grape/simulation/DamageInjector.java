@@ -65,6 +65,11 @@ final class DamageInjector {
                 .allMatch(node -> cluster.node(node).isIntact());
     }
 
+    /** Returns whether injected damage could become permanent if the cluster shrank to this many nodes now. */
+    boolean needsMoreNodesThan(long nodes) {
+        return nodes < MIN_VOTERS && injected > 0 && !isRepaired();
+    }
+
     private boolean canLoseReplica(int groupId) {
         SimNode leader = cluster.leader(groupId);
         if (leader == null) {

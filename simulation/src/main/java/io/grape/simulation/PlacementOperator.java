@@ -145,6 +145,13 @@ final class PlacementOperator {
         }
         boolean isRegistered = state.nodes().contains(node);
         if (isRegistered && !state.replicas().isDraining(node)) {
+            long remaining = state.nodes().stream()
+                    .filter(other -> other != node && !state.replicas().isDraining(other))
+                    .count();
+            if (cluster.damage().needsMoreNodesThan(remaining)) {
+                // A leader may not have heard of the damage yet, and two voters cannot repair each other.
+                return false;
+            }
             commands(leader).drain(new Drain(node, ReplicaMove.NO_NODE, false));
         } else if (isRegistered && !state.replicas().usesNode(node)) {
             changeNode(leader, node, "");

@@ -53,6 +53,11 @@ class SimulateCommandTest {
     }
 
     @Test
+    void clusterShrinksToTwoNodesOnlyAfterInjectedDamageIsRepaired() {
+        assertThat(run("--seed", "2302492")).as(out::toString).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
     void failurePrintsMinimizedScriptAndReproductionCommand() throws IOException {
         assertThat(run("--defect", "DISK_IGNORES_SYNC", "--from", "4", "--seeds", "10", "--groups", "1"))
                 .isEqualTo(ExitCode.CHECK_FAILED);
