@@ -83,6 +83,7 @@ final class GraphQuery implements AutoCloseable {
     private @Nullable RowFilter filter;
     private WorkMeter meter = WorkMeter.UNLIMITED;
     private int indexedRows;
+    private int unindexedRows;
     private int effectiveEf;
     private long scannedRows;
     private long estimatedRows;
@@ -104,10 +105,15 @@ final class GraphQuery implements AutoCloseable {
         this.tolerance = rows.metric() == Metric.COSINE ? COSINE_TOLERANCE : 0;
     }
 
-    /** Captures the state of the index for the next search, and returns the number of indexed rows. */
+    /**
+     * Captures the state of the index for the next search, and returns the number of indexed rows.
+     *
+     * @param snapshotRows number of rows in the snapshot that is searched, including deleted rows
+     */
     @HotPath
-    int begin() {
+    int begin(int snapshotRows) {
         indexedRows = searcher.begin();
+        unindexedRows = Math.max(0, snapshotRows - indexedRows);
         unindexedScan.begin(indexedRows);
         effectiveEf = 0;
         scannedRows = 0;
@@ -208,7 +214,7 @@ final class GraphQuery implements AutoCloseable {
 
     @HotPath
     private double nodesPerLiveRow(long liveRows) {
-        long live = Math.max(1, liveRows - Math.max(0, rows.rowCount() - indexedRows));
+        long live = Math.max(1, liveRows - unindexedRows);
         return Math.clamp((double) searcher.nodeCount() / live, 1, MAX_EF_EXPANSION);
     }
 

@@ -123,7 +123,7 @@ public final class Searcher implements Hits, AutoCloseable {
         try (Arena buffers = Arena.ofConfined()) {
             ExampleSearch search = new ExampleSearch(view, column, vectors, examples, parameters, topK, buffers);
             GraphQuery graph = parameters.isExact() ? null : graphQuery();
-            int indexedRows = graph == null ? 0 : graph.begin();
+            int indexedRows = graph == null ? 0 : graph.begin(view.rowCount());
             int ef = chooseEf(k, parameters, indexedRows, 1);
             try {
                 if (graph != null && indexedRows > 0 && search.traverse(graph, indexedRows, k, ef)) {
@@ -184,7 +184,7 @@ public final class Searcher implements Hits, AutoCloseable {
         GraphQuery graph = parameters.isExact() ? null : graphQuery();
         scorer.begin(parameters);
         try {
-            int indexedRows = graph == null ? 0 : graph.begin();
+            int indexedRows = graph == null ? 0 : graph.begin(view.rowCount());
             if (graph == null || indexedRows == 0) {
                 scorer.collectRange(0, view.rowCount());
                 return;

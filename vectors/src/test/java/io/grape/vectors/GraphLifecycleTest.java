@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -146,6 +149,25 @@ class GraphLifecycleTest {
             }
             searcher.search(buffer(clustered(random)), 0, K, 100);
             assertThat(searcher.ef()).as("capped at twice the requested ef").isEqualTo(200);
+        }
+    }
+
+    @Test
+    void rowsAppendedAfterSnapshotDoNotIncreaseEf() {
+        Random random = new Random(18);
+        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
+                GraphIndexer indexer = store.newIndexer(graphConfig());
+                StoreView view = store.newView()) {
+            overwriteAll(store, 1, random);
+            GraphSearchTest.drain(indexer);
+            view.begin();
+            for (int id = 1_000; id < 1_500; id++) {
+                put(store, id, 1, clustered(random));
+            }
+            SearchParameters parameters = new SearchParameters().reset().ef(100);
+            Hits hits = view.search(store.columns().getFirst(), buffer(clustered(random)), 0, K, parameters);
+            view.end();
+            assertThat(hits.ef()).isEqualTo(100);
         }
     }
 

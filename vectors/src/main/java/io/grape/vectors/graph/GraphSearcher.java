@@ -48,10 +48,15 @@ public final class GraphSearcher implements AutoCloseable {
         return indexed;
     }
 
-    /** Returns the number of nodes in the graph, including deleted nodes not yet removed. */
+    /**
+     * Returns the number of nodes among the rows that {@link #begin} reported, including deleted nodes not yet removed.
+     * During insertions, it is a lower bound.
+     */
     @HotPath
     public long nodeCount() {
-        return graph.nodeCount();
+        // A row is claimed before it is counted, so the count must be read first.
+        long allNodes = graph.nodeCount();
+        return Math.max(0, allNodes - (graph.claimed() - indexed));
     }
 
     /**
