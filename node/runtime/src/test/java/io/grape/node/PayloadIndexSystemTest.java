@@ -72,6 +72,9 @@ class PayloadIndexSystemTest {
                 int followerId = leaderOf(client) % 3 + 1;
                 CollectionClient follower = chunks.onNode(followerId).withConsistency(Consistency.LINEARIZABLE);
                 Wait.until(
+                        "the collection",
+                        () -> !client.node(followerId).listCollections().isEmpty());
+                Wait.until(
                         "the follower", () -> chunks.onNode(followerId).count().points() == 1500);
                 for (int i = 0; i < 4; i++) {
                     Filter user = WhereParser.parse("user = " + (10 + i));
