@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.graph.GraphSearcher;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
@@ -17,6 +17,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Random;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,7 +154,7 @@ class GraphLifecycleTest {
     }
 
     @Test
-    void rowsAppendedAfterSnapshotDoNotIncreaseEf() {
+    void rowsAppendedAfterSnapshotIncreaseEfOnlyOnceIndexed() {
         Random random = new Random(18);
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(graphConfig());
@@ -165,9 +166,13 @@ class GraphLifecycleTest {
                 put(store, id, 1, clustered(random));
             }
             SearchParameters parameters = new SearchParameters().reset().ef(100);
-            Hits hits = view.search(store.columns().getFirst(), buffer(clustered(random)), 0, K, parameters);
+            Column column = store.columns().getFirst();
+            DirectBuffer query = buffer(clustered(random));
+            assertThat(view.search(column, query, 0, K, parameters).ef()).isEqualTo(100);
+            // Like deleted nodes, nodes that the snapshot cannot see take places in the candidate list.
+            GraphSearchTest.drain(indexer);
+            assertThat(view.search(column, query, 0, K, parameters).ef()).isEqualTo(150);
             view.end();
-            assertThat(hits.ef()).isEqualTo(100);
         }
     }
 

@@ -54,7 +54,7 @@ public final class GraphSearcher implements AutoCloseable {
      */
     @HotPath
     public long nodeCount() {
-        // A row is claimed before it is counted, so the count must be read first.
+        // An inserter claims a row before counting it, so the count must be read first.
         long allNodes = graph.nodeCount();
         return Math.max(0, allNodes - (graph.claimed() - indexed));
     }
