@@ -142,7 +142,8 @@ class ChangeFeedScenario extends ClientFixture {
                     .extracting(Change::kind)
                     .containsExactly(Change.Kind.CREATED);
         }
-        assertThat(cluster.requests.subList(0, 4))
+        assertThat(cluster.requests)
+                .hasSize(4)
                 .allMatch(item -> decodeRequest(item).fromIndex() == 1);
     }
 

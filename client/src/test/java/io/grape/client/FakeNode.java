@@ -57,6 +57,9 @@ final class FakeNode implements AutoCloseable {
         volatile Script script = (node, request) -> {};
         final List<Request> requests = new CopyOnWriteArrayList<>();
 
+        /** Kept out of {@link #requests}, because a close has no reply and can arrive while a test examines them. */
+        volatile boolean hasReceivedSessionClose;
+
         List<Request> writes() {
             return requests.stream().filter(Request::isWrite).toList();
         }
@@ -134,7 +137,7 @@ final class FakeNode implements AutoCloseable {
             case SessionConnectDecoder.TEMPLATE_ID -> onConnect(request);
             case SessionKeepAliveDecoder.TEMPLATE_ID, SessionCancelDecoder.TEMPLATE_ID -> {}
             case SessionCloseDecoder.TEMPLATE_ID -> {
-                cluster.requests.add(request);
+                cluster.hasReceivedSessionClose = true;
                 ClientEgress closedEgress = sessions.remove(request.sessionId());
                 // Undeliverable replies to the closed session must not block other sessions.
                 outgoing.removeIf(next -> next.egress().equals(closedEgress));

@@ -13,7 +13,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
-import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.testing.Wait;
 import java.time.Duration;
@@ -253,9 +252,7 @@ class GrapeClientStylesScenario extends ClientFixture {
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CLIENT_CLOSED));
         assertThatThrownBy(() -> client.bulk().upsertAsync(WORDS, batch(1))).hasMessageContaining("closed");
-        Wait.until(
-                "the node has received the session close",
-                () -> cluster.requests.stream().anyMatch(r -> r.templateId() == SessionCloseDecoder.TEMPLATE_ID));
+        Wait.until("the node has received the session close", () -> cluster.hasReceivedSessionClose);
     }
 
     @Test
