@@ -6,6 +6,7 @@ import io.grape.model.PointId;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.vectors.PointReader;
+import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.StoreView;
 import java.util.ArrayDeque;
 import org.agrona.MutableDirectBuffer;
