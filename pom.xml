@@ -313,50 +313,14 @@
                     <artifactId>maven-compiler-plugin</artifactId>
                     <version>3.16.0</version>
                     <configuration>
-                        <showWarnings>true</showWarnings>
                         <parameters>true</parameters>
                         <compilerArgs>
-                            <arg>-Xlint:all,-processing,-path,-incubating,-requires-automatic,-classfile,-options,-path</arg>
-                            <arg>-Werror</arg>
                             <arg>--add-modules=jdk.incubator.vector</arg>
-                            <arg>-XDcompilePolicy=simple</arg>
-                            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                            <arg>--should-stop=ifError=FLOW</arg>
-                            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -XepOpt:NullAway:AnnotatedPackages=io.grape -XepOpt:NullAway:UnannotatedSubPackages=io.grape.codecs.sbe,io.grape.benchmarks,io.grape.chaos,io.grape.testbed -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF</arg>
                             <!-- The -J options apply when a toolchain forks javac; .mvn/jvm.config covers the in-process compiler. -->
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                         </compilerArgs>
-                        <annotationProcessorPaths>
-                            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-                            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-                        </annotationProcessorPaths>
                     </configuration>
-                    <executions>
-                        <execution>
-                            <id>default-testCompile</id>
-                            <configuration>
-                                <compilerArgs combine.self="override">
-                                    <arg>-Xlint:all,-processing,-path,-incubating,-requires-automatic,-classfile,-options,-path</arg>
-                                    <arg>--add-modules=jdk.incubator.vector</arg>
-                                    <arg>-J-XX:TieredStopAtLevel=1</arg>
-                                    <arg>-J-XX:+UseSerialGC</arg>
-                                </compilerArgs>
-                                <annotationProcessorPaths combine.self="override"/>
-                            </configuration>
-                        </execution>
-                    </executions>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -540,30 +504,18 @@
                 <plugins>
                     <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId></plugin>
                     <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
-                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
-                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
                 </plugins>
             </build>
         </profile>
         <profile>
-            <!-- The build that ./grape starts: jars only. It has its own output directory, so that a later
-                 "verify" cannot reuse classes that Error Prone has not checked. -->
+            <!-- The build that ./grape starts: jars only. It has its own output directory, so that other builds do not
+                 replace the jars of a running node. -->
             <id>launcher</id>
             <activation><property><name>launcher</name></property></activation>
             <build>
                 <directory>${project.basedir}/target/launcher</directory>
                 <pluginManagement>
                     <plugins>
-                        <plugin>
-                            <groupId>org.apache.maven.plugins</groupId>
-                            <artifactId>maven-compiler-plugin</artifactId>
-                            <configuration>
-                                <compilerArgs combine.self="override">
-                                    <arg>--add-modules=jdk.incubator.vector</arg>
-                                </compilerArgs>
-                                <annotationProcessorPaths combine.self="override"/>
-                            </configuration>
-                        </plugin>
                         <plugin>
                             <groupId>org.apache.maven.plugins</groupId>
                             <artifactId>maven-dependency-plugin</artifactId>
@@ -586,11 +538,40 @@
             </build>
         </profile>
         <profile>
-            <!-- The formatter runs in Maven's JVM and needs JDK 25, which ./mvnw selects. -->
-            <id>format</id>
-            <activation><jdk>[25,)</jdk><property><name>!launcher</name></property></activation>
+            <!-- Static checks, and the source and javadoc jars. Error Prone and the formatter run in Maven's JVM and need
+                 JDK 25, which ./mvnw selects. The separate output directory keeps unchecked classes from being reused. -->
+            <id>checks</id>
+            <properties>
+                <skipTests>true</skipTests>
+                <jacoco.skip>true</jacoco.skip>
+                <assembly.skipAssembly>true</assembly.skipAssembly>
+            </properties>
             <build>
+                <directory>${project.basedir}/target/checks</directory>
                 <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <compilerArgs combine.children="append">
+                                <arg>-Xlint:all,-processing,-path,-incubating,-requires-automatic,-classfile,-options</arg>
+                                <arg>-Werror</arg>
+                                <arg>-XDcompilePolicy=simple</arg>
+                                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                                <arg>--should-stop=ifError=FLOW</arg>
+                                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -XepOpt:NullAway:AnnotatedPackages=io.grape -XepOpt:NullAway:UnannotatedSubPackages=io.grape.codecs.sbe,io.grape.benchmarks,io.grape.chaos,io.grape.testbed -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF</arg>
+                            </compilerArgs>
+                            <annotationProcessorPaths>
+                                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                        <executions>
+                            <execution><id>default-testCompile</id><phase>none</phase></execution>
+                        </executions>
+                    </plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
+                    <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
                     <plugin>
                         <groupId>com.diffplug.spotless</groupId>
                         <artifactId>spotless-maven-plugin</artifactId>
