@@ -41,7 +41,7 @@ summarize() {
     while IFS= read -r line; do
         case $line in
             *"Failures: 0, Errors: 0"*" -- in "*) continue ;;
-            *"[INFO] Building Grape"* | *"[INFO] Tests run:"* | *"[INFO] Grape "*...*) ;;
+            *"[INFO] Building Grape"* | *"[INFO] Tests run:"*) ;;
             *"[INFO] BUILD "* | *"[INFO] Total time:"*) ;;
             *"[INFO]"* | *"Using incubator modules"* | *"SLF4J(W)"*) continue ;;
         esac

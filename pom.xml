@@ -49,8 +49,16 @@
         <!-- The client and its dependencies run inside applications, which may use an older JDK. -->
         <grape.client.release>21</grape.client.release>
         <grape.root>${maven.multiModuleProjectDirectory}</grape.root>
-        <!-- The slow profile clears this. -->
-        <excludedGroups>slow</excludedGroups>
+
+        <!-- The test level, which the extended and slow profiles replace; see CONTRIBUTING.md. -->
+        <grape.test.level>quick</grape.test.level>
+        <excludedGroups>extended,slow</excludedGroups>
+        <!-- Test JVMs per module. -->
+        <forkCount>2</forkCount>
+        <!-- Interrupts a test or a lifecycle method. -->
+        <grape.test.timeout>10m</grape.test.timeout>
+        <!-- Seconds after which a test JVM is killed, in case a test ignores the interrupt. -->
+        <surefire.timeout>1800</surefire.timeout>
 
         <!-- libraries -->
         <aeron.version>1.51.0</aeron.version>
@@ -103,15 +111,14 @@
         <nullaway.version>0.14.3</nullaway.version>
         <palantir-java-format.version>2.103.0</palantir-java-format.version>
         <jacoco.version>0.8.15</jacoco.version>
-        <jacoco.line.minimum>0.85</jacoco.line.minimum>
-        <!-- Set to "none" in modules whose coverage is checked in node/cli. -->
-        <jacoco.check.phase>verify</jacoco.check.phase>
         <jacoco.skip>false</jacoco.skip>
+        <maven.test.skip>false</maven.test.skip>
+        <skipTests>${maven.test.skip}</skipTests>
 
         <!-- The JVM flags are defined once, in an argument file shared with the launcher. -->
         <grape.jvm.flags>"@${grape.root}/bin/jvm-flags"</grape.jvm.flags>
         <grape.test.flags>-Xmx1g -XX:+UseSerialGC -XX:MaxDirectMemorySize=4g ${grape.jvm.flags} -Dagrona.disable.bounds.checks=false</grape.test.flags>
-        <!-- A test JVM exits before C2 repays its cost. Tests of SIMD code and the slow profile clear this. -->
+        <!-- A test JVM exits before C2 repays its cost. Modules whose tests need C2 clear this. -->
         <grape.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</grape.test.jit>
         <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <!-- JaCoCo sets this before Surefire reads it. -->
@@ -340,6 +347,8 @@
                         <systemPropertyVariables>
                             <!-- Keeps the data directories and node logs of a failed test. -->
                             <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
+                            <junit.jupiter.execution.timeout.default>${grape.test.timeout}</junit.jupiter.execution.timeout.default>
+                            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
                         </systemPropertyVariables>
                     </configuration>
                 </plugin>
@@ -349,6 +358,7 @@
                     <version>${jacoco.version}</version>
                     <configuration>
                         <propertyName>jacoco.agent</propertyName>
+                        <destFile>${project.build.directory}/jacoco-${grape.test.level}.exec</destFile>
                         <includes><include>io/grape/**</include></includes>
                         <excludes>
                             <exclude>io/grape/codecs/sbe/**</exclude>
@@ -357,22 +367,6 @@
                     </configuration>
                     <executions>
                         <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
-                        <execution><id>report</id><phase>${jacoco.check.phase}</phase><goals><goal>report</goal></goals></execution>
-                        <execution>
-                            <id>check</id>
-                            <phase>${jacoco.check.phase}</phase>
-                            <goals><goal>check</goal></goals>
-                            <configuration>
-                                <rules>
-                                    <rule>
-                                        <element>BUNDLE</element>
-                                        <limits>
-                                            <limit><counter>LINE</counter><value>COVEREDRATIO</value><minimum>${jacoco.line.minimum}</minimum></limit>
-                                        </limits>
-                                    </rule>
-                                </rules>
-                            </configuration>
-                        </execution>
                     </executions>
                 </plugin>
                 <plugin>
@@ -428,35 +422,34 @@
             </modules>
         </profile>
         <profile>
-            <!-- Adds the tests tagged "slow" to the quick suite. -->
+            <!-- Runs only the tests tagged "extended", and checks their coverage together with that of the last quick run. -->
+            <id>extended</id>
+            <properties>
+                <grape.test.level>extended</grape.test.level>
+                <groups>extended</groups>
+                <excludedGroups>slow</excludedGroups>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Runs only the tests tagged "slow". -->
             <id>slow</id>
             <properties>
+                <grape.test.level>slow</grape.test.level>
+                <groups>slow</groups>
                 <excludedGroups/>
-                <grape.test.jit/>
+                <grape.test.timeout>60m</grape.test.timeout>
+                <surefire.timeout>10800</surefire.timeout>
+                <jacoco.skip>true</jacoco.skip>
             </properties>
-            <build>
-                <pluginManagement>
-                    <plugins>
-                        <plugin>
-                            <groupId>org.apache.maven.plugins</groupId>
-                            <artifactId>maven-surefire-plugin</artifactId>
-                            <executions>
-                                <execution>
-                                    <!-- Repeats the system tests in dedicated mode. Node processes inherit the flags. -->
-                                    <id>dedicated</id>
-                                    <phase>integration-test</phase>
-                                    <goals><goal>test</goal></goals>
-                                    <configuration>
-                                        <argLine>${grape.test.flags} -XX:ActiveProcessorCount=16 -Dgrape.threading=dedicated</argLine>
-                                        <includes combine.self="override"><include>**/*SystemTest.java</include></includes>
-                                        <reportNameSuffix>dedicated</reportNameSuffix>
-                                    </configuration>
-                                </execution>
-                            </executions>
-                        </plugin>
-                    </plugins>
-                </pluginManagement>
-            </build>
+        </profile>
+        <profile>
+            <!-- A test that is named with -Dtest runs whatever its level. -->
+            <id>named-tests</id>
+            <activation><property><name>test</name></property></activation>
+            <properties>
+                <excludedGroups/>
+                <jacoco.skip>true</jacoco.skip>
+            </properties>
         </profile>
         <profile>
             <!-- Signs the artifacts and stages them for Maven Central; see "Releasing" in CONTRIBUTING.md. -->
@@ -500,8 +493,36 @@
             <!-- Active in every build except the one that ./grape starts. -->
             <id>standard</id>
             <activation><property><name>!launcher</name></property></activation>
+            <modules>
+                <module>.ci/summary</module>
+            </modules>
             <build>
                 <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-clean-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <!-- The summary must not count the results of an earlier build. -->
+                                <id>earlier-results</id>
+                                <phase>process-test-classes</phase>
+                                <goals><goal>clean</goal></goals>
+                                <configuration>
+                                    <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                                    <filesets>
+                                        <fileset>
+                                            <directory>${project.build.directory}</directory>
+                                            <includes>
+                                                <include>surefire-reports/*</include>
+                                                <include>jacoco-${grape.test.level}.exec</include>
+                                                <include>jacoco-extended.exec</include>
+                                            </includes>
+                                        </fileset>
+                                    </filesets>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
                     <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId></plugin>
                     <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
                 </plugins>

@@ -14,8 +14,6 @@
     <properties>
         <grape.module.name>io.grape.client</grape.module.name>
         <maven.compiler.release>${grape.client.release}</maven.compiler.release>
-        <!-- These tests start no nodes, so two JVMs can run them. -->
-        <forkCount>2</forkCount>
     </properties>
     <dependencies>
         <!-- Needed only at compile time, for @HotPath. -->

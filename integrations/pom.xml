@@ -22,5 +22,7 @@
         <langchain4j-beta.version>1.18.1-beta28</langchain4j-beta.version>
         <spring-ai.version>2.0.0</spring-ai.version>
         <grape.test.jit/>
+        <!-- The tests of a module share their clusters. -->
+        <forkCount>1</forkCount>
     </properties>
 </project>

@@ -13,8 +13,8 @@
     <description>Files, native memory, checksums, rate limiting and CPU affinity</description>
     <properties>
         <grape.module.name>io.grape.platform</grape.module.name>
-        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
-        <jacoco.check.phase>none</jacoco.check.phase>
+        <!-- MappedWriteTest needs C2. -->
+        <grape.test.jit/>
     </properties>
     <dependencies>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>

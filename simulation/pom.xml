@@ -16,8 +16,6 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
-        <!-- The coverage gate applies only to shipped modules. -->
-        <jacoco.skip>true</jacoco.skip>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId></dependency>
@@ -45,6 +43,13 @@
                 <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
             </dependencies>
+        </profile>
+        <profile>
+            <id>slow</id>
+            <properties>
+                <!-- Long simulations repay the cost of C2. -->
+                <grape.test.jit/>
+            </properties>
         </profile>
     </profiles>
 </project>

@@ -19,15 +19,16 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The upgrade test builds the previous release.
-          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
           cache: maven
       # Tests that mount file systems or create network namespaces are skipped without root.
-      - run: sudo --preserve-env=HOME,JAVA_HOME,GRAPE_MAVEN ./mvnw -ntp verify -Pslow --fail-at-end
+      # Maven continues after a failed test, and the summary at the end fails the build.
+      - run: >-
+          sudo --preserve-env=HOME,JAVA_HOME,GRAPE_MAVEN
+          ./mvnw -ntp verify -Pslow -Dgrape.test.multiplier=5 -Dmaven.test.failure.ignore
       - name: Make the cache and the logs readable
         if: always()
         run: sudo find ~/.m2 /tmp -maxdepth 1 \( -name .m2 -o -name 'junit-*' \) -exec chown -R "$USER" {} +

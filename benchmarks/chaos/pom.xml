@@ -19,6 +19,8 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <!-- The coverage gate applies only to shipped modules. -->
         <jacoco.skip>true</jacoco.skip>
+        <!-- A chaos run needs the machine to itself. -->
+        <forkCount>1</forkCount>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-testbed</artifactId></dependency>

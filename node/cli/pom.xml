@@ -19,7 +19,6 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-gateway</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-ingest</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId></dependency>
-        <!-- The aggregate coverage report includes direct dependencies only. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>
@@ -95,42 +94,6 @@
                                     <systemPropertyVariables>
                                         <grape.version>${project.version}</grape.version>
                                     </systemPropertyVariables>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <!-- Checks platform, ingest, backup and each node module separately, using the execution data of all their tests. -->
-            <id>aggregate-coverage</id>
-            <activation><property><name>!skipTests</name></property></activation>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.jacoco</groupId>
-                        <artifactId>jacoco-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>aggregate</id>
-                                <phase>post-integration-test</phase>
-                                <goals><goal>report-aggregate</goal></goals>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>check-coverage</id>
-                                <phase>verify</phase>
-                                <goals><goal>exec</goal></goals>
-                                <configuration>
-                                    <skip>${jacoco.skip}</skip>
-                                    <executable>${grape.root}/bin/check-coverage</executable>
-                                    <commandlineArgs>target/site/jacoco-aggregate/jacoco.csv ${jacoco.line.minimum} grape-platform grape-ingest grape-backup grape-store grape-cluster grape-server grape-runtime</commandlineArgs>
                                 </configuration>
                             </execution>
                         </executions>

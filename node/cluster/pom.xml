@@ -13,10 +13,6 @@
     <description>The metadata group, membership, replica placement and shard migration</description>
     <properties>
         <grape.module.name>io.grape.cluster</grape.module.name>
-        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
-        <jacoco.check.phase>none</jacoco.check.phase>
-        <!-- These tests start no nodes, so two JVMs can run them. -->
-        <forkCount>2</forkCount>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>

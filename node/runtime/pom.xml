@@ -13,8 +13,6 @@
     <description>Configuration, wiring and lifecycle of a node, and the embedded API</description>
     <properties>
         <grape.module.name>io.grape.node</grape.module.name>
-        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
-        <jacoco.check.phase>none</jacoco.check.phase>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
@@ -80,6 +78,30 @@
                 <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
                 <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
             </dependencies>
+        </profile>
+        <profile>
+            <id>slow</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <!-- Repeats the tests tagged "dedicated" with two pipelines on their own threads, C2 and SIMD. -->
+                                <id>dedicated</id>
+                                <phase>integration-test</phase>
+                                <goals><goal>test</goal></goals>
+                                <configuration>
+                                    <argLine>${grape.test.flags} -XX:ActiveProcessorCount=8 -Dgrape.threading=dedicated</argLine>
+                                    <groups>dedicated</groups>
+                                    <reportNameSuffix>dedicated</reportNameSuffix>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
     </profiles>
 </project>

@@ -13,8 +13,6 @@
     <description>Aeron ingress, sessions, authorization and metrics</description>
     <properties>
         <grape.module.name>io.grape.server</grape.module.name>
-        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
-        <jacoco.check.phase>none</jacoco.check.phase>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>

@@ -13,8 +13,6 @@
     <description>Online backup and restore, to a directory or S3</description>
     <properties>
         <grape.module.name>io.grape.backup</grape.module.name>
-        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
-        <jacoco.check.phase>none</jacoco.check.phase>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>

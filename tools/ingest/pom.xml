@@ -13,8 +13,6 @@
     <description>Resumable import from files and other databases, and export of collections</description>
     <properties>
         <grape.module.name>io.grape.ingest</grape.module.name>
-        <!-- Tests in later modules also cover this one, so node/cli checks its coverage. -->
-        <jacoco.check.phase>none</jacoco.check.phase>
     </properties>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
@@ -48,4 +46,14 @@
             </plugin>
         </plugins>
     </build>
+    <profiles>
+        <profile>
+            <!-- Test jars are not built under -Dmaven.test.skip=true, so they must not be resolved either. -->
+            <id>test-fixtures</id>
+            <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+            <dependencies>
+                <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+            </dependencies>
+        </profile>
+    </profiles>
 </project>

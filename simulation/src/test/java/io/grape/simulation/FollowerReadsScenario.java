@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.check.Violation;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks reads on followers among the seeded faults and migrations. {@link RepairScenario} adds repairs. */
 class FollowerReadsScenario {
-    private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 2);
+    private static final int SEEDS = scaled(2);
 
     @Test
     void followersServeLinearizableReadsWhileShardsMove() {

@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.fault.Fault;
@@ -15,12 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Migrates shards under all kinds of seeded faults while clients upsert, compare-and-set, delete, get and search. Set
- * {@code -Dgrape.simulation.seeds=N} to run more seeds.
+ * Migrates shards under all kinds of seeded faults while clients upsert, compare-and-set, delete, get and search.
  */
 class MigrationScenario {
-    private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 0);
-
     @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, {3} migrations, {4} seeds")
     @CsvSource({"3, 2, 4, 6, 25", "3, 3, 64, 6, 15", "5, 5, 1024, 8, 6"})
     @Tag("slow")
@@ -28,7 +26,7 @@ class MigrationScenario {
         Simulation simulation =
                 new Simulation(SimulationConfig.of(nodes).withGroups(groups).withMigrations(migrations, shards));
         RunStats total = RunStats.ZERO;
-        for (long seed = 1; seed <= Math.max(seeds, SEEDS); seed++) {
+        for (long seed = 1; seed <= scaled(seeds); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation())
                     .as(
@@ -100,7 +98,7 @@ class MigrationScenario {
                 .withGroups(groups)
                 .withMigrations(6, 1024)
                 .withFaultDurationMs(2_500));
-        for (long seed = 1; seed <= Math.max(1, SEEDS); seed++) {
+        for (long seed = 1; seed <= scaled(1); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation()).as("seed %d", seed).isNull();
         }

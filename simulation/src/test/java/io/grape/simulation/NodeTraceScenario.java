@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.spec.TraceModule;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * specification in {@code raft/src/spec}. A prefix of a data group's trace must be accepted, and mutated copies must
  * be rejected.
  *
- * <p>Set {@code -Dgrape.raft.traceSeeds=n} to check more seeds per case.
+ * <p>Set {@code -Dgrape.test.multiplier=n} to check more seeds per case.
  */
 @Tag("slow")
 class NodeTraceScenario {
@@ -34,7 +35,7 @@ class NodeTraceScenario {
     /** Kept short so that many faults fall within the traced prefix. */
     private static final int FAULT_DURATION_MS = 1_000;
 
-    private static final int SEEDS = Integer.getInteger("grape.raft.traceSeeds", 1);
+    private static final int SEEDS = scaled(1);
 
     @TempDir
     private Path tempDir;

@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.node.PlacementConfig;
@@ -10,11 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Adds and removes nodes using the production placement logic while shards migrate and clients write and search,
- * under seeded faults and step-triggered crashes. Set {@code -Dgrape.simulation.seeds=N} to run more seeds.
+ * under seeded faults and step-triggered crashes.
  */
 class PlacementScenario {
-    private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 0);
-
     @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, replicas={3}, {4} seeds")
     @CsvSource({"3, 3, 16, 0, 2", "5, 5, 64, 3, 1", "5, 5, 1024, 0, 1"})
     void invariantsHoldWhileNodesJoinAndLeave(int nodes, int groups, int shards, int replicas, int seeds) {
@@ -23,7 +22,7 @@ class PlacementScenario {
                 .withMigrations(3, shards)
                 .with(new PlacementConfig(2, 1, replicas, 0, 0)));
         RunStats total = RunStats.ZERO;
-        for (long seed = 1; seed <= Math.max(seeds, SEEDS); seed++) {
+        for (long seed = 1; seed <= scaled(seeds); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation())
                     .as(
@@ -43,7 +42,7 @@ class PlacementScenario {
     void threeNodesGrowToNineUnderFaultsAndEndBalanced() {
         Simulation simulation = new Simulation(
                 SimulationConfig.of(3).withGroups(3).with(new PlacementConfig(6, 0, 3, 0, 0, true, 2000)));
-        for (long seed = 1; seed <= Math.max(1, SEEDS); seed++) {
+        for (long seed = 1; seed <= scaled(1); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation()).as("seed %d", seed).isNull();
             assertThat(result.stats().starts()).as("nodes were restarted").isGreaterThan(9);
@@ -68,7 +67,7 @@ class PlacementScenario {
                 .withGroups(groups)
                 .withMigrations(6, 1024)
                 .with(new PlacementConfig(2, 1, 0, 0, 0)));
-        for (long seed = 1; seed <= Math.max(1, SEEDS); seed++) {
+        for (long seed = 1; seed <= scaled(1); seed++) {
             assertThat(simulation.run(seed).violation()).as("seed %d", seed).isNull();
         }
     }

@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.fault.Fault;
@@ -11,9 +12,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Wipes disks and corrupts stores among the seeded faults. Set {@code -Dgrape.simulation.seeds=N} to run more seeds. */
+/** Wipes disks and corrupts stores among the seeded faults. */
 class RepairScenario {
-    private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 2);
+    private static final int SEEDS = scaled(2);
 
     @ParameterizedTest(name = "nodes={0}, replicas={1}")
     @CsvSource({"3, 3", "5, 5"})

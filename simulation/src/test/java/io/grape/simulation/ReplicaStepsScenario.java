@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import io.grape.platform.testing.TestScale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.fault.Fault;
@@ -24,11 +25,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * appended and when it is first applied. The victims are the group leader, the source and target nodes, the metadata
  * leader, the node on which the step was first observed, and all nodes at once.
  *
- * <p>By default each step tests half of the victims. Set {@code -Dgrape.simulation.steps=all} to test all of them.
+ * <p>By default each step tests half of the victims. Any larger {@link TestScale} tests all of them.
  */
 @Tag("slow")
 class ReplicaStepsScenario {
-    private static final boolean IS_EXHAUSTIVE = "all".equals(System.getProperty("grape.simulation.steps"));
+    private static final boolean IS_EXHAUSTIVE = TestScale.MULTIPLIER > 1;
     private static final int SHARDS = 4;
     private static final Set<ReplicaStage> MOVE_STAGES = EnumSet.range(ReplicaStage.ASSIGN, ReplicaStage.REPORT);
     private static final Set<ReplicaStage> GROUP_LIFECYCLE_STAGES = EnumSet.of(

@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.fault.FaultScript;
@@ -9,17 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs whole clusters under seeded fault schedules. Set {@code -Dgrape.simulation.seeds=N} to run more seeds. */
+/** Runs whole clusters under seeded fault schedules. */
 class SimulationScenario {
-    private static final int SEEDS = Integer.getInteger("grape.simulation.seeds", 0);
-
     @ParameterizedTest(name = "nodes={0}, data groups={1}, {2} seeds")
     @CsvSource({"3, 1, 40", "5, 1, 10", "3, 3, 15"})
     @Tag("slow")
     void invariantsHoldUnderSeededFaults(int nodes, int groups, int seeds) {
         Simulation simulation = new Simulation(SimulationConfig.of(nodes).withGroups(groups));
         RunStats total = RunStats.ZERO;
-        for (long seed = 1; seed <= Math.max(seeds, SEEDS); seed++) {
+        for (long seed = 1; seed <= scaled(seeds); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation())
                     .as("./grape simulate --seed %d --nodes %d --groups %d", seed, nodes, groups)

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,13 +58,13 @@ class GraphChurnTest {
     @Test
     @Tag("slow")
     void largeRandomGraphKeepsRecallAndSize() {
-        checkTurnovers(Workload.RANDOM, 50_000, LARGE_DIMENSION, 2 * LARGE_DIMENSION);
+        checkTurnovers(Workload.RANDOM, scaled(10_000), LARGE_DIMENSION, 2 * LARGE_DIMENSION);
     }
 
     @Test
     @Tag("slow")
     void largeClusteredGraphKeepsRecallAndSize() {
-        checkTurnovers(Workload.CLUSTERED, 50_000, LARGE_DIMENSION, 2 * LARGE_DIMENSION);
+        checkTurnovers(Workload.CLUSTERED, scaled(10_000), LARGE_DIMENSION, 2 * LARGE_DIMENSION);
     }
 
     /** @param ef low enough that a worse graph has a lower recall */

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GraphLifecycleTest {
     private static final int DIMENSION = 16;
     /** Increase for a long-running churn test. */
-    private static final int POINTS = Integer.getInteger("grape.turnover.points", 1_000);
+    private static final int POINTS = scaled(1_000);
 
     private static final int K = 10;
     private static final int EF = 24;

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,13 +27,13 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * Runs a writer, two indexers and two searchers concurrently, with approximate, exact and filtered searches. Each
  * result must be a version that was live at some time during the search, with the correct score and no duplicates.
- * Exact search must find every point that was live throughout. Use {@code -Dgrape.stress.operations=5000000} for a
+ * Exact search must find every point that was live throughout. Use {@code -Dgrape.test.multiplier=1000} for a
  * long run.
  */
 class GraphStressScenario {
     private static final int DIMENSION = 9;
     private static final int IDS = 500;
-    private static final int OPERATIONS = Integer.getInteger("grape.stress.operations", 6_000);
+    private static final int OPERATIONS = scaled(6_000);
 
     @TempDir
     Path directory;

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A short {@code ./grape chaos} run with three nodes and 12 seconds of faults, followed by disk damage. */
-@Tag("slow")
 class ChaosScenario {
     private static final long SEED = 2;
 
@@ -29,6 +28,7 @@ class ChaosScenario {
             .toList();
 
     @Test
+    @Tag("extended")
     void acknowledgedWritesSurviveAndHistoryIsLinearizable(@TempDir Path directory) throws IOException {
         // Each bit flip waits for its repair, so this run, which CI includes, has only one kind.
         run(
@@ -40,6 +40,7 @@ class ChaosScenario {
                 directory);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"SHARED, MAPPED", "DEDICATED, WRITE"})
     void holdsWithEveryNodeInTheSameMode(Threading threading, JournalBackEnd journal, @TempDir Path directory)

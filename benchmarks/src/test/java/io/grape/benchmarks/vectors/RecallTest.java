@@ -1,5 +1,6 @@
 package io.grape.benchmarks.vectors;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.vectors.Mixture.Trait;
@@ -69,8 +70,9 @@ class RecallTest {
     }
 
     static IntStream seeds() {
-        int first = 100 * Integer.getInteger("grape.test.seed", 0);
-        return IntStream.range(first, first + 100);
+        int count = scaled(20);
+        int first = count * Integer.getInteger("grape.test.seed", 0);
+        return IntStream.range(first, first + count);
     }
 
     @Tag("slow")

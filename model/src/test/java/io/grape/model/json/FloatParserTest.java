@@ -1,5 +1,6 @@
 package io.grape.model.json;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.math.BigDecimal;
@@ -38,7 +39,7 @@ class FloatParserTest {
     @Test
     void agreesWithTheJdkAtAndBetweenRandomFloats() {
         Random random = new Random(Long.getLong("grape.test.seed", 1));
-        for (int i = 0; i < 10_000 * Integer.getInteger("grape.fuzz.factor", 1); i++) {
+        for (int i = 0; i < scaled(10_000); i++) {
             float value = Float.intBitsToFloat(random.nextInt(Float.floatToIntBits(Float.MAX_VALUE)));
             BigDecimal nearTie = new BigDecimal(value + Math.ulp(value) / 2.0, new MathContext(random.nextInt(30)));
             agreesWithTheJdk(Float.toString(value));

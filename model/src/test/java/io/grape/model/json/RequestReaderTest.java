@@ -1,5 +1,6 @@
 package io.grape.model.json;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -148,7 +149,7 @@ class RequestReaderTest {
                         Syntax.json(
                                 "[{upsert: {batch: {ids: [1], vectors: {d: [[1, 0.5]], s: [{indices: [1], values: [2]}]}}}}]")));
         Random random = new Random(Long.getLong("grape.test.seed", 1));
-        for (int i = 0; i < 3000 * Integer.getInteger("grape.fuzz.factor", 1); i++) {
+        for (int i = 0; i < scaled(3000); i++) {
             byte[] body = bodies.get(i % 2).clone();
             random.ints(1 + random.nextInt(2), 0, body.length).forEach(at -> body[at] = (byte) random.nextInt());
             assertSameMeaning(i % 9 == 0 ? Arrays.copyOf(body, random.nextInt(body.length)) : body);

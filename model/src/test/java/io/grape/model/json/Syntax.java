@@ -1,5 +1,6 @@
 package io.grape.model.json;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FeatureVersion;
@@ -47,7 +48,7 @@ record Syntax<T>(Function<JsonNode, T> decoder, Function<T, JsonNode> encoder) {
         assertThat(decoder.apply(json(example))).isEqualTo(expected).hasSameHashCodeAs(expected);
         checkRoundTrips(expected);
         Random random = new Random(example.hashCode());
-        for (int i = 0; i < Integer.getInteger("grape.fuzz.rounds", 60); i++) {
+        for (int i = 0; i < scaled(60); i++) {
             JsonNode mutated = mutate(json(example), random);
             checkAcceptedOrRejected(mutated.toString(), () -> mutated);
             byte[] cbor = Trees.toCbor(encoder.apply(expected));

@@ -1,5 +1,6 @@
 package io.grape.model.stage;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -126,7 +127,7 @@ class StageCodecTest {
 
     private static int rejections(byte[] valid, Consumer<byte[]> decoder) {
         int rejected = 0;
-        for (int seed = 0; seed < 3000 * Integer.getInteger("grape.fuzz.factor", 1); seed++) {
+        for (int seed = 0; seed < scaled(3000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             byte[] body = Arrays.copyOf(valid, seed % 10 == 0 ? random.nextInt(1, valid.length) : valid.length);
             for (int i = random.nextInt(2); i >= 0; i--) {

@@ -1,5 +1,6 @@
 package io.grape.model.where;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.filter.Filter.not;
 import static java.util.Map.entry;
@@ -133,7 +134,7 @@ class WhereParserTest {
         Random random = new Random(Long.getLong("grape.test.seed", 1));
         List<String> corpus = new ArrayList<>(EXAMPLES.keySet());
         corpus.add("\0\ud83d\ude00'\"[]()-.e");
-        for (int i = 0; i < 10_000 * Integer.getInteger("grape.fuzz.factor", 1); i++) {
+        for (int i = 0; i < scaled(10_000); i++) {
             StringBuilder text = new StringBuilder(corpus.get(random.nextInt(corpus.size())));
             String donor = corpus.get(random.nextInt(corpus.size()));
             int from = random.nextInt(donor.length());

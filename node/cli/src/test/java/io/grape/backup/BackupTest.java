@@ -1,5 +1,6 @@
 package io.grape.backup;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -227,7 +228,7 @@ class BackupTest {
         assertThat(cli(ExitCode.OK, "verify", directory)).contains("1,800 points", "1,601 points");
 
         assertRestores(second, "tenants");
-        try (EmbeddedGrape other = EmbeddedGrape.start(data)) {
+        try (EmbeddedGrape other = EmbeddedGrape.start(TestNode.config(data))) {
             assertThat(other.client().shards().table().shardCount()).isNotEqualTo(8);
             Restore.of(repository(), first.id()).run(other.client());
             CollectionClient restored = other.client().on("tenants");
@@ -293,10 +294,10 @@ class BackupTest {
         Manifest old = backUp();
         assertThat(repository().latest().id()).isEqualTo(old.id());
         Manifest empty;
-        try (EmbeddedGrape other = EmbeddedGrape.start(data)) {
+        try (EmbeddedGrape other = EmbeddedGrape.start(TestNode.config(data))) {
             empty = backUp(other.client(), false);
         }
-        try (EmbeddedGrape restarted = EmbeddedGrape.start(data)) {
+        try (EmbeddedGrape restarted = EmbeddedGrape.start(TestNode.config(data))) {
             assertThat(backUp(restarted.client(), false).clusterUid())
                     .isEqualTo(empty.clusterUid())
                     .isNotIn(old.clusterUid(), BackupInfo.UNKNOWN_CLUSTER);

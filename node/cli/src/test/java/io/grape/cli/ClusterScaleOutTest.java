@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +42,7 @@ class ClusterScaleOutTest {
     private final List<MemberConfig> members = new ArrayList<>();
 
     private GrapeNode launch(int nodeId) {
-        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = TestNode.config(directory.resolve("n" + nodeId), 9);
         List<MemberConfig> configuredMembers = nodeId == 0 ? members.subList(0, 1) : members;
         return GrapeNode.launch(
                 new NodeConfig(

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.bulk.PointBatch;
@@ -43,7 +44,7 @@ class DataCommandsTest {
 
     @BeforeAll
     static void start() {
-        grape = EmbeddedGrape.start(directory.resolve("data"));
+        grape = EmbeddedGrape.start(TestNode.config(directory.resolve("data")));
         run("collection create films --dimension 2 --metric manhattan --vector words=bm25"
                 + " --vector frames=2:dot:float16:multi --index genre=keyword --index year=integer");
         assertThat(run("upsert -c films `" + FILMS + "`")).contains("Inserted 3 and replaced 0 of 3");

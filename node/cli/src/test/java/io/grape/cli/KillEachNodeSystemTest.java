@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.WriteStream;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dgrape.seed=N} to repeat a kill schedule.
  */
 class KillEachNodeSystemTest {
-    private static final int KILLS = 10;
+    private static final int KILLS = scaled(4);
     private static final int WRITES_PER_SECOND = 500;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -48,9 +49,9 @@ class KillEachNodeSystemTest {
     }
 
     @Test
-    @DisplayName("acknowledgedWritesSurviveTenKills (N=3, RF=3, sync=force)")
+    @DisplayName("acknowledgedWritesSurviveRepeatedKills (N=3, RF=3, sync=force)")
     @Tag("slow")
-    void acknowledgedWritesSurviveTenKills() throws IOException {
+    void acknowledgedWritesSurviveRepeatedKills() throws IOException {
         try (CrashTestCluster cluster =
                 CrashTestCluster.start(directory, "kills", TIMEOUT, REQUEST_TIMEOUT, "; seed " + seed)) {
             BitSet acknowledged;

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.ClusterMonitor;
@@ -33,12 +34,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Moves one large shard under writes and searches between two processes with 512 MiB heaps, each of which holds only one of
- * the two groups. {@code -Dgrape.migration.mib=N} sets the size. The points are mostly payload, which needs no indexing.
+ * Moves one large shard under writes and searches between two processes with 256 MiB heaps, each of which holds only one of
+ * the two groups. The points are mostly payload, which needs no indexing.
  */
 @Tag("slow")
 class LargeMigrationSystemTest {
-    private static final int SIZE_MIB = Integer.getInteger("grape.migration.mib", 1024);
+    private static final int SIZE_MIB = scaled(320);
     private static final int POINTS_PER_MIB = 64;
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
     private static final String FILLER = "x".repeat((1 << 20) / POINTS_PER_MIB);
@@ -50,7 +51,7 @@ class LargeMigrationSystemTest {
                 directory,
                 GrapeCli.class.getName(),
                 "force",
-                List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"));
+                List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"));
         try (LocalCluster cluster = LocalCluster.create(spec, false)) {
             for (int nodeId : cluster.nodeIds()) {
                 Path file = directory.resolve("node-" + nodeId).resolve("node.yaml");

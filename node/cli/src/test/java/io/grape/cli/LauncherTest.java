@@ -48,7 +48,7 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"grape", "mvnw", "bin/grape", "bin/check-coverage", "bin/find-jdk", "bin/fetch-data"})
+    @ValueSource(strings = {"grape", "mvnw", "bin/grape", "bin/find-jdk", "bin/fetch-data"})
     void scriptsAreValidPosixShell(String script) throws Exception {
         assertThat(execute(List.of("sh", "-n", Repository.root().resolve(script).toString()), directory))
                 .isEqualTo(new Outcome(0, ""));

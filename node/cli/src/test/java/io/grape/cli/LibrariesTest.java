@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.TestNode;
 import static io.grape.model.filter.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -53,7 +54,7 @@ class LibrariesTest {
 
     @BeforeAll
     static void start(@TempDir Path data) {
-        grape = EmbeddedGrape.start(data);
+        grape = EmbeddedGrape.start(TestNode.config(data));
     }
 
     @AfterAll

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.GrapeNode;
@@ -28,7 +29,7 @@ class OperatorCommandsSystemTest {
     void managesCollectionsAndReportsStatus() {
         int port = TestPorts.free();
         String endpoint = "localhost:" + port;
-        try (GrapeNode _ = GrapeNode.launch(NodeConfig.single(directory.resolve("data"), port)
+        try (GrapeNode _ = GrapeNode.launch(TestNode.durableConfig(directory.resolve("data"), port)
                 .withGroups(GroupSettings.defaults().withInitialGroups(1)))) {
 
             String[] create = {
@@ -93,7 +94,7 @@ class OperatorCommandsSystemTest {
         Path file = Files.writeString(
                 directory.resolve("films.jsonl"),
                 "{\"id\":1,\"vector\":[1,2],\"payload\":\"Alien\"}\n{\"id\":\"" + uuid + "\",\"vector\":[3,4]}\n");
-        try (GrapeNode node = GrapeNode.launch(NodeConfig.single(directory.resolve("data"), port)
+        try (GrapeNode node = GrapeNode.launch(TestNode.durableConfig(directory.resolve("data"), port)
                 .withGroups(GroupSettings.defaults().withInitialGroups(1)))) {
             assertThat(node.config().nodeId()).isZero();
             assertThat(run("ingest", file.toString(), "-c", "films", "--create", "-e", endpoint))

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
@@ -27,7 +28,7 @@ class QuietCommandsTest {
     void helpAndStatusPrintNoWarningEvenWithAnUnusableCache() throws IOException {
         assertThat(grape(ExitCode.OK, "--help")).startsWith("Usage: grape");
         Files.writeString(directory.resolve("grape.aot"), "recorded by another JVM");
-        try (EmbeddedGrape grape = EmbeddedGrape.start(directory.resolve("data"))) {
+        try (EmbeddedGrape grape = EmbeddedGrape.start(TestNode.config(directory.resolve("data")))) {
             grape.client().createCollection("films", 1, Metric.DOT);
             assertThat(grape("status --json -e " + grape.node().config().endpoint())
                             .output())

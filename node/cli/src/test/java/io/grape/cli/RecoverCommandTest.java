@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
@@ -42,7 +43,7 @@ class RecoverCommandTest {
         Path data = directory.resolve("data");
         int port = TestPorts.free();
 
-        try (GrapeNode node = GrapeNode.launch(NodeConfig.single(data, port));
+        try (GrapeNode node = GrapeNode.launch(TestNode.durableConfig(data, port));
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
@@ -121,7 +122,7 @@ class RecoverCommandTest {
 
     private static int startAndCountPoints(Path data) {
         int port = TestPorts.free();
-        try (GrapeNode node = GrapeNode.launch(NodeConfig.single(data, port));
+        try (GrapeNode node = GrapeNode.launch(TestNode.durableConfig(data, port));
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
             CollectionInfo points = client.collection("points");

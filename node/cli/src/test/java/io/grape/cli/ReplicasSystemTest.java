@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,7 +63,7 @@ class ReplicasSystemTest {
     }
 
     private void launch(int nodeId) {
-        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = TestNode.config(directory.resolve("n" + nodeId), 9);
         MemberConfig self = members.get(nodeId);
         List<MemberConfig> configuredMembers = new ArrayList<>(
                 members.stream().filter(member -> !member.joining()).toList());

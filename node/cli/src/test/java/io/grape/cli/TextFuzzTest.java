@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.cluster.ClusterRecord;
@@ -27,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Fuzzes the parsers for configuration, API key and local cluster files. Every input must either parse or be rejected
- * with a message; any other exception or a hang is a bug. {@code -Dgrape.fuzz.factor=100} runs 100 times as many
+ * with a message; any other exception or a hang is a bug. {@code -Dgrape.test.multiplier=100} runs 100 times as many
  * iterations.
  */
 @Tag("fuzz")
 class TextFuzzTest {
-    private static final int ITERATIONS = 400 * Integer.getInteger("grape.fuzz.factor", 1);
+    private static final int ITERATIONS = scaled(400);
     private static final Set<ErrorCode> ALLOWED_ERRORS =
             EnumSet.of(ErrorCode.INVALID_CONFIGURATION, ErrorCode.DATA_CORRUPT);
     private static final List<String> EDGE_CASE_TOKENS = List.of(

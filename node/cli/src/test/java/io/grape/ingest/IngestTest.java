@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.ExitCode;
@@ -73,7 +74,7 @@ class IngestTest {
     @BeforeAll
     static void start() {
         int port = TestPorts.free();
-        node = GrapeNode.launch(NodeConfig.single(directory.resolve("data"), port));
+        node = GrapeNode.launch(TestNode.config(directory.resolve("data"), port));
         endpoint = "localhost:" + port;
         client = GrapeClient.connect(ClientConfig.of(endpoint));
     }

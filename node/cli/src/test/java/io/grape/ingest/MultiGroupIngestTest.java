@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,7 +59,7 @@ class MultiGroupIngestTest {
     @BeforeAll
     static void start() {
         int port = TestPorts.free();
-        NodeConfig defaults = NodeConfig.single(directory.resolve("data"), port);
+        NodeConfig defaults = TestNode.config(directory.resolve("data"), port);
         node = GrapeNode.launch(new NodeConfig(
                 defaults.nodeId(),
                 defaults.members(),

@@ -1,5 +1,6 @@
 package io.grape.gateway;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import io.grape.model.json.Trees;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,7 +87,7 @@ class RestApiTest {
                 continue;
             }
             cluster.send(step.method(), step.path(), step.body());
-            for (int i = 0; step.body().length() > 2 && i < Integer.getInteger("grape.fuzz.rounds", 12); i++) {
+            for (int i = 0; step.body().length() > 2 && i < scaled(12); i++) {
                 String body = mutate(step.body(), random);
                 HttpResponse<String> response = cluster.send(step.method(), step.path(), body);
                 if (response.statusCode() >= 500

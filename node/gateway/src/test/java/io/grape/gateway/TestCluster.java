@@ -81,6 +81,7 @@ public final class TestCluster implements AutoCloseable {
         cluster: {members: [%s], replicas: %d}
         data: {directory: '%s'}
         journal: {segment-mib: 16}
+        sync: {policy: none}
         http: {enabled: false}
         """.formatted(id, members, replicas, directory.resolve("data" + id))
                                 + (secured ? "security: {keys-file: '" + keysFile + "'}" : ""));

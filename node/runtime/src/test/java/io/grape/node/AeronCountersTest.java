@@ -35,7 +35,7 @@ class AeronCountersTest {
     @Test
     void driverCountersReflectGroupProgress() {
         int port = TestPorts.free();
-        try (GrapeNode node = GrapeNode.launch(NodeConfig.single(directory, port));
+        try (GrapeNode node = GrapeNode.launch(TestNode.durableConfig(directory, port));
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port));
                 Aeron aeron = Aeron.connect(new Aeron.Context()
                         .aeronDirectoryName(node.driverDirectory().toString()))) {

@@ -63,7 +63,7 @@ class CatalogTest {
 
     @BeforeAll
     static void start() {
-        NodeConfig defaults = NodeConfig.single(directory, PORT);
+        NodeConfig defaults = TestNode.config(directory, PORT);
         grape = EmbeddedGrape.start(
                 new NodeConfig(
                         defaults.nodeId(),

@@ -56,7 +56,7 @@ class CollectionOperationsTest {
     static void start() {
         // Creating a collection's files can be slow on a busy disk.
         grape = EmbeddedGrape.start(
-                NodeConfig.single(directory, TestPorts.free()),
+                TestNode.config(directory),
                 client -> client.requestTimeout(Duration.ofSeconds(60)));
     }
 
@@ -278,7 +278,7 @@ class CollectionOperationsTest {
 
     @Test
     void operationsCombineResultsOfAllGroups() {
-        NodeConfig defaults = NodeConfig.single(directory.resolve("several"), TestPorts.free());
+        NodeConfig defaults = TestNode.config(directory.resolve("several"));
         NodeConfig config = new NodeConfig(
                 defaults.nodeId(),
                 defaults.members(),

@@ -41,7 +41,7 @@ class CompactionSystemTest {
 
     @Test
     void reclaimsSpaceDuringConcurrentReadsAndWrites() throws Exception {
-        NodeConfig config = NodeConfig.single(directory, port)
+        NodeConfig config = TestNode.config(directory, port)
                 .withGroups(GroupSettings.defaults().withInitialGroups(1));
         int round = 0;
         try (GrapeNode node = GrapeNode.launch(config);
@@ -75,7 +75,7 @@ class CompactionSystemTest {
 
     @Test
     void compactionRemapsTheGraphUnlessARebuildIsRequested() {
-        NodeConfig config = NodeConfig.single(directory, port)
+        NodeConfig config = TestNode.config(directory, port)
                 .withGroups(GroupSettings.defaults().withInitialGroups(1));
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {

@@ -241,7 +241,7 @@ class DamagedPointSystemTest {
     }
 
     private GrapeNode launch(int nodeId) {
-        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = TestNode.durableConfig(directory.resolve("n" + nodeId), 9);
         return GrapeNode.launch(new NodeConfig(
                 nodeId,
                 List.copyOf(members),

@@ -116,7 +116,7 @@ class GraphSearchSystemTest {
             try (GrapeClient client = nodes.connect(Duration.ofSeconds(90))) {
                 CollectionClient points = client.on(client.createCollection("points", DIMENSION, Metric.EUCLIDEAN));
                 points.upsert(List.of(Point.of(0, vector(0))));
-                int follower = client.admin().status().groups().getLast().leaderNodeId() == 3 ? 2 : 3;
+                int follower = TestNodes.awaitStableLeader(client, 1) == 3 ? 2 : 3;
                 nodes.stop(follower);
                 assertThat(points.indexingBacklog()).isZero();
 
@@ -146,7 +146,7 @@ class GraphSearchSystemTest {
     }
 
     private GrapeClient start(int groups) {
-        NodeConfig base = NodeConfig.single(directory, TestPorts.free())
+        NodeConfig base = TestNode.config(directory)
                 .withGroups(GroupSettings.defaults().withInitialGroups(groups));
         node = GrapeNode.launch(
                 base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.BacklogLimits.DEFAULT)));

@@ -111,7 +111,7 @@ class HealthSystemTest {
         frozenNode = NONE;
         starvedNode = NONE;
         await(ClusterHealth.GREEN, "");
-        leader = client.admin().status().groups().get(GROUP).leaderNodeId();
+        leader = TestNodes.awaitStableLeader(client, GROUP);
         follower = leader % NODES.size() + 1;
     }
 

@@ -50,7 +50,7 @@ class JoiningNodeSystemTest {
     }
 
     private void launch(int nodeId) {
-        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = TestNode.durableConfig(directory.resolve("n" + nodeId), 9);
         List<MemberConfig> configuredMembers =
                 nodeId == 0 ? List.of(members.get(0)) : List.of(members.get(0), members.get(nodeId));
         running.put(

@@ -88,7 +88,7 @@ class KeyedReadSystemTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        NodeConfig base = NodeConfig.single(directory, TestPorts.free());
+        NodeConfig base = TestNode.config(directory);
         NodeConfig config = new NodeConfig(
                 base.nodeId(),
                 base.members(),

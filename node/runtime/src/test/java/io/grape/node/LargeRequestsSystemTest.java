@@ -118,7 +118,7 @@ class LargeRequestsSystemTest {
 
     @Test
     void embeddedClientCarriesLargeMessages(@TempDir Path directory) {
-        try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
+        try (EmbeddedGrape grape = EmbeddedGrape.start(TestNode.config(directory))) {
             writeAndRead(grape.client(), 200);
         }
     }

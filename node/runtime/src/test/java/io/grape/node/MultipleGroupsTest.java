@@ -48,7 +48,7 @@ class MultipleGroupsTest {
     private final int port = TestPorts.free();
 
     private GrapeNode launch(int groups) {
-        NodeConfig defaults = NodeConfig.single(directory, port);
+        NodeConfig defaults = TestNode.config(directory, port);
         return GrapeNode.launch(new NodeConfig(
                 defaults.nodeId(),
                 defaults.members(),

@@ -24,7 +24,7 @@ class NodeMetricsSystemTest {
     @Test
     void metricsReflectNodeActivity() throws Exception {
         int port = TestPorts.free();
-        NodeConfig config = NodeConfig.single(directory, port)
+        NodeConfig config = TestNode.durableConfig(directory, port)
                 .withGroups(GroupSettings.defaults().withInitialGroups(1));
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {

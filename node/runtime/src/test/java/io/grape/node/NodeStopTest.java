@@ -81,7 +81,7 @@ class NodeStopTest {
 
     private GrapeNode launch(NanoClock clock) {
         return GrapeNode.launch(
-                NodeConfig.single(directory, TestPorts.free()),
+                TestNode.durableConfig(directory, TestPorts.free()),
                 BootstrapPolicy.ALL_MEMBERS,
                 new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), clock));
     }
@@ -91,7 +91,7 @@ class NodeStopTest {
         NanoClock failingClock = () -> {
             throw new NoClassDefFoundError("injected");
         };
-        NodeConfig config = NodeConfig.single(directory, TestPorts.free());
+        NodeConfig config = TestNode.durableConfig(directory, TestPorts.free());
         NodeEnvironment environment = new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), failingClock);
         assertThatThrownBy(() -> GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment))
                 .isInstanceOf(NoClassDefFoundError.class);

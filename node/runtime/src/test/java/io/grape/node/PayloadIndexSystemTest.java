@@ -69,7 +69,7 @@ class PayloadIndexSystemTest {
                                 new float[] {id, 1},
                                 Map.of("user", id / 5, "page", "p" + id % 300, "metadata", Map.of("source", "s" + id))))
                         .toList());
-                int followerId = leaderOf(client) % 3 + 1;
+                int followerId = TestNodes.awaitStableLeader(client, 1) % 3 + 1;
                 CollectionClient follower = chunks.onNode(followerId).withConsistency(Consistency.LINEARIZABLE);
                 Wait.until(
                         "the collection",

@@ -81,7 +81,7 @@ class QuerySystemTest {
     @BeforeAll
     static void start(@TempDir Path directory) {
         for (int groups : new int[] {1, 3}) {
-            NodeConfig base = NodeConfig.single(directory.resolve("groups-" + groups), TestPorts.free());
+            NodeConfig base = TestNode.config(directory.resolve("groups-" + groups));
             NodeConfig config = new NodeConfig(
                     base.nodeId(),
                     base.members(),

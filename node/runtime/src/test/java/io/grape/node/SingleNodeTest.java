@@ -52,7 +52,7 @@ class SingleNodeTest {
     @BeforeAll
     static void start() {
         port = TestPorts.free();
-        node = GrapeNode.launch(NodeConfig.single(directory, port));
+        node = GrapeNode.launch(TestNode.durableConfig(directory, port));
         client = GrapeClient.connect(ClientConfig.of("localhost:" + port));
     }
 
@@ -223,19 +223,19 @@ class SingleNodeTest {
     @Order(7)
     void startupFailsWhenPortIsInUse() {
         assertRejected(
-                () -> GrapeNode.launch(NodeConfig.single(directory.resolve("other"), port)), ErrorCode.PORT_IN_USE);
+                () -> GrapeNode.launch(TestNode.durableConfig(directory.resolve("other"), port)), ErrorCode.PORT_IN_USE);
     }
 
     @Test
     @Order(8)
     void startupFailsWhenDirectoryIsLocked() {
-        assertRejected(() -> GrapeNode.launch(NodeConfig.single(directory, TestPorts.free())), ErrorCode.DATA_LOCKED);
+        assertRejected(() -> GrapeNode.launch(TestNode.durableConfig(directory, TestPorts.free())), ErrorCode.DATA_LOCKED);
     }
 
     @Test
     @Order(9)
     void startupFailsWithInsufficientDiskSpace() {
-        NodeConfig base = NodeConfig.single(directory.resolve("small"), TestPorts.free());
+        NodeConfig base = TestNode.durableConfig(directory.resolve("small"), TestPorts.free());
         NodeConfig config = new NodeConfig(
                 base.nodeId(),
                 base.members(),
@@ -284,12 +284,12 @@ class SingleNodeTest {
         Path foreign = Files.createDirectories(directory.resolve("foreign"));
         Files.writeString(foreign.resolve("node.identity"), "format=5\nnode=7\nincarnation=1\n");
         assertRejected(
-                () -> GrapeNode.launch(NodeConfig.single(foreign, TestPorts.free())),
+                () -> GrapeNode.launch(TestNode.durableConfig(foreign, TestPorts.free())),
                 ErrorCode.DATA_OWNED_BY_OTHER_NODE);
         Path newer = Files.createDirectories(directory.resolve("newer"));
         Files.writeString(newer.resolve("node.identity"), "format=99\nnode=0\nincarnation=1\n");
         assertRejected(
-                () -> GrapeNode.launch(NodeConfig.single(newer, TestPorts.free())), ErrorCode.DATA_FORMAT_UNSUPPORTED);
+                () -> GrapeNode.launch(TestNode.durableConfig(newer, TestPorts.free())), ErrorCode.DATA_FORMAT_UNSUPPORTED);
         assertThat(List.of(foreign, newer))
                 .allSatisfy(path -> assertThat(path.resolve("journal")).doesNotExist());
     }

@@ -63,9 +63,7 @@ class SnapshotSystemTest {
         try (GrapeClient client = nodes.connect(TIMEOUT)) {
             CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             write(client, collection, 0, 100);
-            // Under load, a node may briefly have no known leader.
-            Wait.until("a leader", () -> client.node(1).statusAsync(1).join().leaderNodeId() > 0);
-            int leader = client.node(1).statusAsync(1).join().leaderNodeId();
+            int leader = TestNodes.awaitStableLeader(client, 1);
             int follower = leader % 3 + 1;
             nodes.stop(follower);
             write(client, collection, 100, ENTRIES);

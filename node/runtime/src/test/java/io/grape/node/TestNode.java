@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import io.grape.raft.journal.SyncPolicy;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.node.config.CheckpointSettings;
@@ -21,7 +22,7 @@ public final class TestNode {
 
     /** Retains the log from its first entry, however much a test writes. */
     private static final JournalSettings RETAIN_FULL_LOG =
-            new JournalSettings(64, 256, new CheckpointSettings(100_000, 256, 300, 100_000_000, 4096, 64, 2));
+            new JournalSettings(16, 256, new CheckpointSettings(100_000, 256, 300, 100_000_000, 4096, 64, 2));
 
     private final int port = TestPorts.free();
     private final NodeConfig config;
@@ -33,7 +34,7 @@ public final class TestNode {
 
     /** Configures a node with the given limits, without starting it. */
     public TestNode(Path directory, int shards, int groups, NodeLimits limits) {
-        NodeConfig defaults = NodeConfig.single(directory, port);
+        NodeConfig defaults = config(directory, port);
         this.config = new NodeConfig(
                 defaults.nodeId(),
                 defaults.members(),
@@ -44,6 +45,37 @@ public final class TestNode {
                 defaults.aeron(),
                 limits,
                 new GroupSettings(shards, groups),
+                defaults.index(),
+                defaults.operation());
+    }
+
+    /** Returns the defaults of a single node, with the smallest journal segments and without journal syncs. */
+    public static NodeConfig config(Path directory, int port) {
+        return config(directory, port, SyncPolicy.NONE);
+    }
+
+    /** Like {@link #config(Path, int)}, on a free port. */
+    public static NodeConfig config(Path directory) {
+        return config(directory, TestPorts.free());
+    }
+
+    /** Like {@link #config(Path, int)}, for a test that depends on journal syncs. */
+    public static NodeConfig durableConfig(Path directory, int port) {
+        return config(directory, port, SyncPolicy.FORCE);
+    }
+
+    private static NodeConfig config(Path directory, int port, SyncPolicy syncPolicy) {
+        NodeConfig defaults = NodeConfig.single(directory, port);
+        return new NodeConfig(
+                defaults.nodeId(),
+                defaults.members(),
+                directory,
+                syncPolicy,
+                defaults.timing(),
+                new JournalSettings(16, defaults.journal().minFreeMib()),
+                defaults.aeron(),
+                defaults.limits(),
+                defaults.groups(),
                 defaults.index(),
                 defaults.operation());
     }

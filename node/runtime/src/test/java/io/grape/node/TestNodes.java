@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import io.grape.platform.testing.Wait;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
@@ -131,6 +132,18 @@ final class TestNodes implements AutoCloseable {
         GrapeNode node = running.get(nodeId);
         assertThat(node).isNotNull();
         return node;
+    }
+
+    /**
+     * Waits until a data group is led by its home node, and returns that node. Any other leader transfers its leadership
+     * there after two seconds, so a test cannot rely on it.
+     */
+    static int awaitStableLeader(GrapeClient client, int groupId) {
+        int home = client.admin().placement().groups().get(groupId - 1).homeNodeId();
+        Wait.until(
+                "node " + home + " to lead group " + groupId,
+                () -> client.node(home).statusAsync(groupId).join().leaderNodeId() == home);
+        return home;
     }
 
     Path directoryOf(int nodeId) {

@@ -42,7 +42,7 @@ class TlsClusterTest {
     private final List<MemberConfig> members = new ArrayList<>();
 
     private GrapeNode launch(int nodeId, TlsFiles tls) {
-        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = TestNode.config(directory.resolve("n" + nodeId), 9);
         return GrapeNode.launch(new NodeConfig(
                 nodeId,
                 members,

@@ -16,7 +16,7 @@ class MappedWriteTest {
 
     private volatile int completedWrites;
 
-    /** The fault must happen in code compiled by C2 (as under -Pslow), from which the JVM reports it late. */
+    /** The fault must happen in code compiled by C2, from which the JVM reports it late. */
     @Test
     void writeThatFaultsNeverCompletes(@TempDir Path directory) throws IOException {
         int goodWrites = 200_000;

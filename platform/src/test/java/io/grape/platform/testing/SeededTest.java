@@ -21,6 +21,6 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 @ArgumentsSource(SeededArguments.class)
 @ExtendWith(SeededArguments.class)
 public @interface SeededTest {
-    /** The number of cases to run. */
+    /** The number of cases to run, which {@link TestScale} multiplies. */
     int cases();
 }

@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a group that alternates between load and hibernation under seeded faults. */
 class HibernationScenario {
-    private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 60);
+    private static final int SEEDS = scaled(60);
     private static final SimFaults MODERATE_FAULTS = new SimFaults(20, 20, 8, 1, 2, 4, 0);
 
     /** Creates a cluster with hibernation, which {@link SimCluster} enables for seeds that are multiples of four. */

@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.InvocationTargetException;
@@ -26,7 +27,7 @@ class InjectedBugsScenario {
             FastElectionTest::new,
             MixedLeaseSettingsTest::new);
 
-    private static final int SEEDS = Integer.getInteger("grape.raft.bugSeeds", 4);
+    private static final int SEEDS = scaled(4);
 
     @Test
     void everyInjectedBugIsKilled() {

@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests cluster bootstrap and the handling of wiped or rolled-back nodes, with identity tracking enabled. */
 class MemberIdentityScenario {
     private static final byte[] PAYLOAD = {1, 2, 3};
-    private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 100);
+    private static final int SEEDS = scaled(100);
 
     private static SimCluster startCluster(int size) {
         SimCluster cluster = SimCluster.withIdentityTracking(size, size, 77, RaftRules.PAPER);

@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * after the faults stop.
  */
 class RandomFaultsScenario {
-    private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 100);
+    private static final int SEEDS = scaled(100);
 
     /** Statistics summed over all seeds. */
     private static final class Totals {

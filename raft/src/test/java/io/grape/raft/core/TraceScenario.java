@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Uses TLC to verify that traces of the core under faults conform to the TLA+ specification, and that mutated traces
  * do not.
  *
- * <p>{@code -Dgrape.raft.traceSeeds=n} sets the number of seeds per schedule. {@code -Dgrape.raft.traceDirectory=d}
+ * <p>{@code -Dgrape.test.multiplier=n} sets the number of seeds per schedule. {@code -Dgrape.raft.traceDirectory=d}
  * keeps the generated modules for manual runs.
  */
 @Tag("slow")
@@ -30,7 +31,7 @@ class TraceScenario {
     private static final long MS = SimCluster.MS;
     private static final RaftTiming TIMING = new RaftTiming(100 * MS, 40 * MS, 30 * MS, 4);
     private static final int MAX_EVENTS = 390;
-    private static final int SEEDS = Integer.getInteger("grape.raft.traceSeeds", 1);
+    private static final int SEEDS = scaled(1);
 
     /** A cluster size, fault profile and workload, with the events that its trace must contain. */
     private enum Schedule {

@@ -1,5 +1,6 @@
 package io.grape.raft.journal;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Wait;
@@ -24,7 +25,7 @@ class CorruptionScenario {
             Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
     private static final int GROUPS = 3;
     private static final HardState INITIAL_STATE = new HardState(0, -1, 0);
-    private static final int SEEDS = Integer.getInteger("grape.corruption.seeds", 15);
+    private static final int SEEDS = scaled(15);
 
     /** A group's state at the end of the history. */
     private record ExpectedState(

@@ -1,5 +1,6 @@
 package io.grape.raft.journal;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Mutates journals at random. Each must either be rejected with a clear error or lose only trailing batches that were
  * all mutated.
  *
- * <p>Use {@code -Dgrape.fuzz.cases=1000000} for a long run and {@code -Dgrape.fuzz.first=N} to set the first seed.
+ * <p>Use {@code -Dgrape.fuzz.first=N} to set the first seed.
  */
 @Tag("fuzz")
 class JournalFuzzScenario {
@@ -31,7 +32,7 @@ class JournalFuzzScenario {
     @Test
     void mutatedJournalsAreRejectedOrLoseOnlyMutatedTails() {
         VirtualFiles original = build();
-        int cases = Integer.getInteger("grape.fuzz.cases", 5_000);
+        int cases = scaled(5_000);
         int first = Integer.getInteger("grape.fuzz.first", 0);
         int rejected = 0;
         int truncated = 0;

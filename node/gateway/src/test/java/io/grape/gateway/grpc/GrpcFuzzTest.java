@@ -1,5 +1,6 @@
 package io.grape.gateway.grpc;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class GrpcFuzzTest {
     private static final long SEED = Long.getLong("grape.test.seed", 1);
-    private static final int MUTANTS_PER_CALL = 10 * Integer.getInteger("grape.fuzz.factor", 1);
+    private static final int MUTANTS_PER_CALL = scaled(10);
     private static final List<Long> INTEGERS =
             List.of(0L, 1L, 2L, 3L, -1L, 70_000L, (long) Integer.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE);
     private static final List<Double> FLOATS =

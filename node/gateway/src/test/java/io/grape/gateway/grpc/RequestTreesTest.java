@@ -1,5 +1,6 @@
 package io.grape.gateway.grpc;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,7 +60,7 @@ class RequestTreesTest {
         for (Exchange exchange : Exchange.load("c")) {
             byte[] request = exchange.request().toByteArray();
             assertSameAsCanonicalForm(Bytes.concat(previous, request), exchange.request());
-            for (int i = 0; i < 10 * Integer.getInteger("grape.fuzz.factor", 1) && request.length > 0; i++) {
+            for (int i = 0; i < scaled(10) && request.length > 0; i++) {
                 byte[] corrupt = request.clone();
                 corrupt[random.nextInt(corrupt.length)] ^= (byte) (1 << random.nextInt(8));
                 assertSameAsCanonicalForm(corrupt, exchange.request());

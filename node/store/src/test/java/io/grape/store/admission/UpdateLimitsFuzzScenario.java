@@ -1,5 +1,6 @@
 package io.grape.store.admission;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -147,7 +148,7 @@ class UpdateLimitsFuzzScenario {
         command.addAll(List.of(
                 directory.toString(),
                 Long.toString(seed),
-                Integer.toString(20 * Integer.getInteger("grape.fuzz.factor", 1))));
+                Integer.toString(scaled(20))));
         Path output = directory.resolve("output");
         Process child = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -396,7 +397,7 @@ class UpdateHandlerTest {
                 Update.increment(ALL, "n", 1.5),
                 Update.append(ids(1), "a", Map.of("b", 1)),
                 Update.deleteVectors(ids(1), "m").ifVersion(3));
-        for (int i = 0; i < 3_000 * Integer.getInteger("grape.fuzz.factor", 1); i++) {
+        for (int i = 0; i < scaled(3_000); i++) {
             byte[] body = body(samples.get(i % samples.size()));
             body[random.nextInt(body.length)] ^=
                     (byte) (random.nextBoolean() ? 1 << random.nextInt(8) : random.nextInt());

@@ -1,5 +1,6 @@
 package io.grape.store.checkpoint;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FaultException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Decodes mutated manifests, half of them with recomputed checksums. Each must decode or fail with a clear error,
  * without exhausting memory.
  *
- * <p>Use {@code -Dgrape.fuzz.cases=1000000} for a long run and {@code -Dgrape.fuzz.first=N} to set the first seed.
+ * <p>Use {@code -Dgrape.fuzz.first=N} to set the first seed.
  */
 @Tag("fuzz")
 class ManifestFuzzScenario {
@@ -53,7 +54,7 @@ class ManifestFuzzScenario {
         assertThat(CheckpointManifest.decode(intact, PATH).encode()).isEqualTo(intact);
         int innerOffset = new String(intact, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("GRAPEMAN");
         int innerBytes = ByteBuffer.wrap(intact).order(ByteOrder.LITTLE_ENDIAN).getInt(innerOffset - 12);
-        int cases = Integer.getInteger("grape.fuzz.cases", 20_000);
+        int cases = scaled(20_000);
         int firstSeed = Integer.getInteger("grape.fuzz.first", 0);
         int rejected = 0;
         for (int seed = firstSeed; seed < firstSeed + cases; seed++) {

@@ -100,7 +100,8 @@ class TwoLeadersSnapshotTest {
 
     /** Sends one chunk if the follower is ready, and returns the offset that it requested. */
     private long send(SnapshotReceiver receiver, Sender leader) {
-        nowNs += MS;
+        // Each poll covers a part of the delay before the receiver retries a rejected transfer.
+        nowNs += 20 * MS;
         long offset = receiver.begin(
                 leader.checkpoint().index(),
                 leader.checkpoint().manifest().term(),

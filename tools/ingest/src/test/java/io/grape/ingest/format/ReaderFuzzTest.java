@@ -1,5 +1,6 @@
 package io.grape.ingest.format;
 
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.GrapeException;
@@ -22,12 +23,9 @@ class ReaderFuzzTest {
     private static final Set<ErrorCode> ALLOWED_ERRORS =
             Set.of(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED, ErrorCode.INVALID_CONFIGURATION);
 
-    /** Iteration multiplier, set with {@code -Dgrape.fuzz.factor}. */
-    private static final int FACTOR = Integer.getInteger("grape.fuzz.factor", 1);
-
     @Test
     void randomBytesAreParsedOrRejected() throws IOException {
-        for (long seed = 1; seed <= 300L * FACTOR; seed++) {
+        for (long seed = 1; seed <= scaled(300); seed++) {
             randomBytesAreParsedOrRejected(seed);
         }
     }
@@ -43,7 +41,7 @@ class ReaderFuzzTest {
 
     @Test
     void corruptFilesAreParsedOrRejected() throws IOException {
-        for (long seed = 1; seed <= 400L * FACTOR; seed++) {
+        for (long seed = 1; seed <= scaled(400); seed++) {
             corruptFilesAreParsedOrRejected(seed);
         }
     }
