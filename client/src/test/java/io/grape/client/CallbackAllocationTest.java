@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.client.ClientFixture.WORDS;
 import static io.grape.client.GroupFrames.TWO_GROUP_TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,6 +38,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Runs the callback API and its polling thread's work on one thread, against an in-memory node with two groups. */
+@Tag("extended")
 class CallbackAllocationTest implements WriteCallback, SearchCallback, GetCallback {
     private static final int ROUNDS = 10_000;
     private static final long SECOND_NS = 1_000_000_000;

@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs an application in its own JVM. Set {@code -Dgrape.client.jdk=DIRECTORY} to use another JDK, such as Java 21. */
+@Tag("extended")
 class ClientJvmTest extends ClientFixture {
     private static final String REQUIRED_FLAG = "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED";
 

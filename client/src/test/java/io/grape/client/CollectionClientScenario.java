@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -152,6 +153,7 @@ class CollectionClientScenario extends ClientFixture {
     }
 
     @Test
+    @Tag("extended")
     void laterStageOfAQueryIsRetriedBeyondTheBudget() {
         AtomicInteger parts = new AtomicInteger();
         cluster.script = (node, request) -> {

@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -322,6 +323,7 @@ class UpdateScenario extends ClientFixture {
     }
 
     @Test
+    @Tag("extended")
     void sharedPayloadIsNotRepeatedAndOversizedOperationIsRejected() {
         Selector many = ids(GroupFrames.idsOf(WORDS.id(), 1, 100));
 
@@ -332,6 +334,7 @@ class UpdateScenario extends ClientFixture {
     }
 
     @Test
+    @Tag("extended")
     void severalOperationsAreOnePartUnlessTheyExceedALogEntry() {
         long[] ids = GroupFrames.idsOf(WORDS.id(), 1, 3);
         Update delete = Update.delete(ids(ids));
@@ -443,6 +446,7 @@ class UpdateScenario extends ClientFixture {
     }
 
     @Test
+    @Tag("extended")
     void documentsThatFillAnEntryAreCompactUnlessTheyHaveTooManyValues() {
         cluster.table = ONE_GROUP;
         cluster.featureVersion = FeatureVersion.RELEASE_0_3;

@@ -1,5 +1,6 @@
 package io.grape.codecs;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.ErrorCode;
@@ -14,6 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 
+@Tag("extended")
 class FrameValidatorProperty {
     private static final String SEED = "seed {currentRepetition}";
     private static final Schema SCHEMA = Schema.load();

@@ -1,5 +1,6 @@
 package io.grape.shards;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
@@ -64,6 +65,7 @@ class ShardHashTest {
     }
 
     @Test
+    @Tag("extended")
     void routerMatchesReferenceForTenMillionKeys() {
         ShardGroup[] groups = {new ShardGroup(0, 0, List.of()), new ShardGroup(1, 0, List.of())};
         int[] sizes = {1024, 4096, 16_384};

@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Checks reads on followers among the seeded faults and migrations. {@link RepairScenario} adds repairs. */
+@Tag("extended")
 class FollowerReadsScenario {
     private static final int SEEDS = scaled(2);
 

@@ -58,6 +58,7 @@ class MigrationScenario {
     }
 
     @Test
+    @Tag("extended")
     void twoNodesJoinAndOneLeavesDuringMigrations() {
         int shards = 64;
         SimulationConfig config = SimulationConfig.of(5).withGroups(5).withMigrations(1, shards);

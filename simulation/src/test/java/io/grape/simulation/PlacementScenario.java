@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlacementScenario {
     @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, replicas={3}, {4} seeds")
     @CsvSource({"3, 3, 16, 0, 2", "5, 5, 64, 3, 1", "5, 5, 1024, 0, 1"})
+    @Tag("extended")
     void invariantsHoldWhileNodesJoinAndLeave(int nodes, int groups, int shards, int replicas, int seeds) {
         Simulation simulation = new Simulation(SimulationConfig.of(nodes)
                 .withGroups(groups)
@@ -39,6 +41,7 @@ class PlacementScenario {
     }
 
     @Test
+    @Tag("extended")
     void threeNodesGrowToNineUnderFaultsAndEndBalanced() {
         Simulation simulation = new Simulation(
                 SimulationConfig.of(3).withGroups(3).with(new PlacementConfig(6, 0, 3, 0, 0, true, 2000)));

@@ -1,5 +1,6 @@
 package io.grape.simulation;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Wipes disks and corrupts stores among the seeded faults. */
+@Tag("extended")
 class RepairScenario {
     private static final int SEEDS = scaled(2);
 

@@ -44,6 +44,7 @@ class SimulationScenario {
     }
 
     @Test
+    @Tag("extended")
     void sameSeedProducesSameHistory() {
         Simulation simulation = new Simulation(SimulationConfig.of(3));
         for (long seed = 1; seed <= 8; seed++) {
@@ -58,6 +59,7 @@ class SimulationScenario {
     }
 
     @Test
+    @Tag("extended")
     void leadersAreStableWithoutFaults() {
         Simulation simulation = new Simulation(SimulationConfig.of(3));
         for (long seed = 1; seed <= 5; seed++) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that updates are applied atomically and exactly once, and that the workloads would notice if they were not. */
+@Tag("extended")
 class UpdatesScenario {
     private static final SimulationConfig MIGRATING =
             SimulationConfig.of(3).withGroups(2).withMigrations(8, 4);

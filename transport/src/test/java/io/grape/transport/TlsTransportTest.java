@@ -1,5 +1,6 @@
 package io.grape.transport;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Wait;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("extended")
 class TlsTransportTest {
     private static final int TERM_LENGTH = 256 << 10;
     private static final List<String> LOCALHOST = List.of("localhost");

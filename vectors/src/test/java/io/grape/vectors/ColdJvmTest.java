@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that callers never run uncompiled Vector API code, which would allocate every vector. Each test starts a JVM
  * without the compiler commands of {@code bin/jvm-flags}, as an embedding application might.
  */
+@Tag("extended")
 class ColdJvmTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final String RESULT = "allocatedBytes=";

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Compares filtered search with brute force. A small {@code ef} lets the planner use the graph on few rows. */
+@Tag("extended")
 class FilteredSearchTest {
     private static final int ROWS = 14_000;
     private static final int UNINDEXED_ROWS = 1_500;

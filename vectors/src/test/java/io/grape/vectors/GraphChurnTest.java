@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Replaces every point ten times, compacting as a node does, and compares the graph with a new one. */
+@Tag("extended")
 class GraphChurnTest {
     /** Increase for a longer run. Graphs use their codes above 16 dimensions. */
     private static final int LARGE_DIMENSION = Integer.getInteger("grape.turnover.dimension", 20);

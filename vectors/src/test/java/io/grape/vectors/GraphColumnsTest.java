@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,6 +37,7 @@ class GraphColumnsTest {
 
     @ParameterizedTest
     @MethodSource("columns")
+    @Tag("extended")
     void everyMetricAndDatatypeKeepsRecall(Column column) {
         checkRecall(column, 600);
     }

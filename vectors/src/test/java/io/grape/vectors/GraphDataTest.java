@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * exact scores, contain no duplicates, and be as many as exact search returns. Recall must reach the minimum for the
  * distribution, with tied scores counted as hits.
  */
+@Tag("extended")
 class GraphDataTest {
     private static final int K = 10;
     private static final int EF = 80;

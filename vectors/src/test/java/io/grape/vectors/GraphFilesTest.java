@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -64,6 +65,7 @@ class GraphFilesTest {
     }
 
     @Test
+    @Tag("extended")
     void corruptManifestTriggersRebuild() throws IOException {
         long length = Files.size(intactDir.resolve("graph.manifest"));
         for (long offset = 0; offset < length; offset += 5 + offset / 20) {

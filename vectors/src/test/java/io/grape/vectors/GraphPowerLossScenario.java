@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.GraphCrashScenario.Operations;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * points must match the store checkpoint, searches must return valid results with adequate recall, and log replay
  * must reach the state before the failure.
  */
+@Tag("extended")
 class GraphPowerLossScenario {
     private static final int PAGE_BYTES = 4096;
     private static final int ROUNDS = 6;

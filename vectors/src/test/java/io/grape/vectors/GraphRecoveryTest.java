@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -40,6 +41,7 @@ class GraphRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void findsPointsReachableOnlyThroughRolledBackNodes() {
         crashAfter((store, indexer) -> {
             for (int id = POINTS; id < 4 * POINTS; id++) {
@@ -51,6 +53,7 @@ class GraphRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void findsPointsRepeatedlyOverwrittenAfterCheckpoint() {
         crashAfter((store, indexer) -> {
             for (int round = 0; round < 4; round++) {
@@ -82,6 +85,7 @@ class GraphRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void recoversFromRepeatedCrashesDuringReindexing() {
         crashAfter((store, indexer) -> {
             for (int id = 0; id < 450; id++) {

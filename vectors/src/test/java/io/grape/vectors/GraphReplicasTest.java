@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that replicas return identical approximate results once they have applied and indexed the same operations. That
  * ends with the first consolidation, which insertions do not wait for.
  */
+@Tag("extended")
 class GraphReplicasTest {
     private static final int DIMENSION = 10;
     private static final int POINTS = 1_600;

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import org.roaringbitmap.RoaringBitmap;
  * Exact search must find every point that was live throughout. Use {@code -Dgrape.test.multiplier=1000} for a
  * long run.
  */
+@Tag("extended")
 class GraphStressScenario {
     private static final int DIMENSION = 9;
     private static final int IDS = 500;

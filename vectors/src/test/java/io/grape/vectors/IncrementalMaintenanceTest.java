@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.graph.GraphCounters;
@@ -44,6 +45,7 @@ class IncrementalMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 1_500, POINTS})
+    @Tag("extended")
     void everyStepOfARepairIsBoundedAndInsertsARow(int deleted) {
         fill(COLUMN);
         delete(deleted);
@@ -61,6 +63,7 @@ class IncrementalMaintenanceTest {
     }
 
     @Test
+    @Tag("extended")
     void workersRepairWhileTheyInsert() {
         fill(COLUMN);
         IntStream.range(0, 3 * POINTS).forEach(_ -> put(random.nextInt(POINTS)));
@@ -82,6 +85,7 @@ class IncrementalMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {50, 115})
+    @Tag("extended")
     void repairResumesAfterRestart(int steps) {
         fill(COLUMN);
         delete(POINTS / 2);
@@ -99,6 +103,7 @@ class IncrementalMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 150, 1_400})
+    @Tag("extended")
     void compactionRemapsEveryColumn(int deleted) {
         fill(
                 COLUMN,
@@ -145,6 +150,7 @@ class IncrementalMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 8})
+    @Tag("extended")
     void remapToleratesASourceThatKeepsChanging(int writesPerStep) {
         fill(COLUMN);
         delete(200);
@@ -170,6 +176,7 @@ class IncrementalMaintenanceTest {
     /** The steps end before the remap, and within each of its three passes. */
     @ParameterizedTest
     @ValueSource(ints = {0, 60, 180, 235})
+    @Tag("extended")
     void graphIsBuiltIfTheSourceClosesDuringTheRemap(int steps) {
         compactWithSteps(steps);
         store.drain();
@@ -204,6 +211,7 @@ class IncrementalMaintenanceTest {
     }
 
     @Test
+    @Tag("extended")
     void remapCentersTheCodesOnDataThatHasDrifted() {
         fill(COLUMN);
         offset = 100;

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -26,6 +27,7 @@ import org.roaringbitmap.RoaringBitmap;
  * Compares graph search with exact search under the dot product metric, on clustered vectors whose norms vary
  * severalfold.
  */
+@Tag("extended")
 class InnerProductGraphTest {
     private static final int DIMENSION = 48;
     private static final int POINTS = 3_000;

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the search of one store with that of several, among which the same points are divided. */
+@Tag("extended")
 class PartitionedSearchTest {
     private static final int POINTS = 9000;
     private static final int QUERIES = 200;

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,6 +63,7 @@ class StoreCompactionTest {
     }
 
     @Test
+    @Tag("extended")
     void targetHoldsAllLivePointsDespiteInterleavedWrites() {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);

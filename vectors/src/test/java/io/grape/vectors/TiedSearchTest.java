@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Pages through rows with equal scores, whose 128-bit ids are unrelated to the order of insertion. */
+@Tag("extended")
 class TiedSearchTest {
     private static final int ROWS = 8_000;
     private static final int[] COPIES = {2, 7, 12, 15, 25, 30, 30, 45, 60, 90, 400};

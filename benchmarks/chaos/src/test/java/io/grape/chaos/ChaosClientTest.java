@@ -1,5 +1,6 @@
 package io.grape.chaos;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.ShardTable;
@@ -11,6 +12,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class ChaosClientTest {
     private static final int COLLECTION = 1;
 

@@ -1,5 +1,6 @@
 package io.grape.chaos;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class FaultScheduleTest {
     private static List<FaultEvent> events(long seed, int count, String... names) {
         FaultSchedule schedule =

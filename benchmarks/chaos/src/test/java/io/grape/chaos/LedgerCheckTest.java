@@ -1,5 +1,6 @@
 package io.grape.chaos;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.Point;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class LedgerCheckTest {
     private final LedgerCheck check =
             new LedgerCheck(Map.of(1L, new ChaosClient.LedgerEntry(5, 10), 2L, new ChaosClient.LedgerEntry(6, 20)));

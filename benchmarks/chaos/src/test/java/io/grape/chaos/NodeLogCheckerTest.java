@@ -1,5 +1,6 @@
 package io.grape.chaos;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class NodeLogCheckerTest {
     private static final Set<String> JVM_MESSAGES = Set.of("Exception in thread", "A fatal error has been detected");
     private static final List<String> NODE_SOURCES = List.of(

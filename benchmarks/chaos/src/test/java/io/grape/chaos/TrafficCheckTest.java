@@ -1,9 +1,11 @@
 package io.grape.chaos;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class TrafficCheckTest {
     @Test
     void limitAppliesPerFault() {

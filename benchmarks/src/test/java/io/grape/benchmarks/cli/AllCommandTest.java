@@ -1,10 +1,12 @@
 package io.grape.benchmarks.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+@Tag("extended")
 class AllCommandTest {
     private final CommandLine bench = new CommandLine(new BenchCommand());
 

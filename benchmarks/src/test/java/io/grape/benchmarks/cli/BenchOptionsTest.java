@@ -1,5 +1,6 @@
 package io.grape.benchmarks.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.ExitCode;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
+@Tag("extended")
 class BenchOptionsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.gates;
 
+import org.junit.jupiter.api.Tag;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class ArchitectureTest {
     private static final Repository REPOSITORY = Repository.find();
     private static final String GENERATED_PACKAGE = "io.grape.codecs.sbe";

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.gates;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.GrapeCli;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs every command in the {@code sh} blocks of the README and the docs against a real node. To skip a block,
  * precede it with {@code <!-- not run in the tests: reason -->}.
  */
+@Tag("extended")
 class DocsExamplesTest {
     private static final String SKIP_MARKER = "<!-- not run in the tests: ";
     private static final String SAMPLE_DATA = "data/glove-20k.gvec";

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.gates;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that references to documentation point to existing files and headings. */
+@Tag("extended")
 class DocsLinksTest {
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern CITED_PAGE = Pattern.compile("(?<!\\w/)\\b(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.gates;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.GrapeCli;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Checks that the help of every command includes an example, and that all examples parse. */
+@Tag("extended")
 class HelpExamplesTest {
     /** Matches the program name as a separate word, but not as part of a file name. */
     private static final Pattern PROGRAM = Pattern.compile("(?<![\\w/.-])(?:\\./)?grape(?=\\s|$)");

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.gates;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.RetryAdvice;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the retry column of docs/reference/errors.md matches the Java client. */
+@Tag("extended")
 class RetryAdvicePageTest {
     private static final int NAME_COLUMN = 2;
     private static final int RETRY_COLUMN = 4;

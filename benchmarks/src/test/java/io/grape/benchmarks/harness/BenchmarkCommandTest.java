@@ -1,11 +1,13 @@
 package io.grape.benchmarks.harness;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.cli.BenchmarkCommands;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+@Tag("extended")
 class BenchmarkCommandTest {
     @Test
     void quickSetsExistingOptionsOfEveryBenchmark() {

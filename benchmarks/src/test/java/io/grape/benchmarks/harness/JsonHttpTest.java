@@ -1,5 +1,6 @@
 package io.grape.benchmarks.harness;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class JsonHttpTest {
     @Test
     void onlyStatus429CountsAsShed() throws IOException {

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.harness;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class LoadTest {
     private final AtomicInteger polls = new AtomicInteger();
 

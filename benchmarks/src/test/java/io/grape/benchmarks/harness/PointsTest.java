@@ -1,11 +1,13 @@
 package io.grape.benchmarks.harness;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.model.Payloads;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class PointsTest {
     @Test
     void hitMustHaveItsOwnPayload() {

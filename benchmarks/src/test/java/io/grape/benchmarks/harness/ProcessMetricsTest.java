@@ -1,5 +1,6 @@
 package io.grape.benchmarks.harness;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link ProcStat} and {@link Scrape}. */
+@Tag("extended")
 class ProcessMetricsTest {
     @Test
     void parsesCpuTimeWhenCommandNameContainsParentheses() {

@@ -1,10 +1,12 @@
 package io.grape.benchmarks.memory;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class GcLogTest {
     private static final List<String> LINES = List.of(
             "[0.012s] Using Serial",

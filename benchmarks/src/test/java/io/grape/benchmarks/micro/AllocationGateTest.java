@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks bytes allocated per operation on the hot paths, using the JVM's per-thread allocation counter. Timing is
  * left to JMH.
  */
+@Tag("extended")
 class AllocationGateTest {
     /** Ratio of measured operations to warm-up operations. */
     private static final int WARM_UP_DIVISOR = 4;

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.micro;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -15,6 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that proposing, replicating and committing an entry does not allocate. */
+@Tag("extended")
 class CoreAllocationTest {
     private final RaftGroup[] groups = new RaftGroup[3];
     private final RingLog[] logs = {new RingLog(), new RingLog(), new RingLog()};

@@ -1,10 +1,12 @@
 package io.grape.benchmarks.micro;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class IdMapBenchmarkTest {
     @Test
     void mapFindsRows() throws IOException {

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.micro;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bound holds without escape analysis, so the code need not be compiled. */
+@Tag("extended")
 class UpsertAllocationTest {
     private static final int VECTOR_BYTES = UpsertCodecBenchmark.POINTS * UpsertCodecBenchmark.DIMENSION * Float.BYTES;
 

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.replication;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.harness.Outcome;
@@ -9,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class WorkloadTest {
     /** Completes one entry per poll. */
     private static final class PolledClient implements LogClient {

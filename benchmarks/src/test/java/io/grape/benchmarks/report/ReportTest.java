@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class ReportTest {
     private final Report report = new Report(
                     "Two ways", List.of(new Report.Column("per s", 0), new Report.Column("p99 us", 1)))

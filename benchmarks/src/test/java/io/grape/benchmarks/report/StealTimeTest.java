@@ -1,9 +1,11 @@
 package io.grape.benchmarks.report;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class StealTimeTest {
     private final StealTime before = StealTime.parse("cpu  100 0 50 800 10 0 5 35 0 0");
 

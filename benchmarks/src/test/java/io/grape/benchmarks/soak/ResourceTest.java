@@ -1,5 +1,6 @@
 package io.grape.benchmarks.soak;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class ResourceTest {
     private static List<Double> heapSamples(int count, IntToDoubleFunction heapMib) {
         return IntStream.range(0, count).mapToObj(heapMib::applyAsDouble).toList();

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.streaming;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.harness.Points;
@@ -21,6 +22,7 @@ import java.util.stream.LongStream;
 import org.apache.lucene.util.VectorUtil;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class StreamingRunTest {
     private static final int POINTS = 150;
     private static final Window LOADED = new Window(0, POINTS);

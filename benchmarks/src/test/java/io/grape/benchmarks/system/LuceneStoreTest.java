@@ -1,5 +1,6 @@
 package io.grape.benchmarks.system;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class LuceneStoreTest {
     @Test
     void upsertReplacesExistingVector(@TempDir Path directory) throws IOException {

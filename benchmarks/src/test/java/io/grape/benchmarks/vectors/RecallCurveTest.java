@@ -1,11 +1,13 @@
 package io.grape.benchmarks.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import org.junit.jupiter.api.Test;
 
 /** Tests lookups within and outside the measured recall range. */
+@Tag("extended")
 class RecallCurveTest {
     private final RecallCurve curve = new RecallCurve("any", new int[] {10, 40, 160});
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks recall with default settings on hard data, both before and after the index has caught up. */
+@Tag("extended")
 class RecallTest {
     private static final double MIN_RECALL = 0.95;
     private static final int QUERIES = 100;

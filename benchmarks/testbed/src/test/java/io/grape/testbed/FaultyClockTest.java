@@ -1,5 +1,6 @@
 package io.grape.testbed;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class FaultyClockTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 

@@ -1,5 +1,6 @@
 package io.grape.testbed;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class FaultyFilesTest {
     private static final int SECTORS = 64;
     private static final int LENGTH = SECTORS * 512;

@@ -1,5 +1,6 @@
 package io.grape.testbed;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendEntriesEncoder;
@@ -10,6 +11,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class FaultyLinksTest {
     private static final long TERM = 4;
 

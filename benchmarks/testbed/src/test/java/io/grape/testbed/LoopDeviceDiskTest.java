@@ -1,5 +1,6 @@
 package io.grape.testbed;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Verifies that disk faults take effect; otherwise chaos runs would pass trivially. Skipped without permission to
  * mount.
  */
+@Tag("extended")
 class LoopDeviceDiskTest {
     private Path data;
     private Path file;

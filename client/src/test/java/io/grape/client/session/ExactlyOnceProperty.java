@@ -1,5 +1,6 @@
 package io.grape.client.session;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.Request;
@@ -22,6 +23,7 @@ class ExactlyOnceProperty {
     private static final long LONG_TIMEOUT_NS = 60_000 * MS;
 
     @SeededTest(cases = 60)
+    @Tag("extended")
     void requestsCompleteOnceAndSuccessfulWritesCommitOnce(long seed, @Range(min = 1, max = 64) int maxInFlight) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, maxInFlight, false);
@@ -98,6 +100,7 @@ class ExactlyOnceProperty {
     }
 
     @SeededTest(cases = 20)
+    @Tag("extended")
     void allWritesSucceedOnceFaultsStop(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, 32, false);

@@ -120,6 +120,7 @@ class WhereParserTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"(", "not ", "nested(a, ", "a.", "a = 1 or "})
+    @Tag("extended")
     void oversizedExpressionsGetAShortError(String part) {
         assertThatThrownBy(() -> WhereParser.parse(
                         part.repeat(part.contains("or") ? Filter.MAX_TOTAL_CONDITIONS : 20_000) + "a = 1"))

@@ -205,6 +205,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void shardKeysSurviveUnderAnotherNameAndShardCount(@TempDir Path data) {
         CollectionClient tenants = client.on(client.createCollection(
                 "tenants", CollectionSchema.of(16, Metric.DOT).sharding(Sharding.BY_KEY)));
@@ -255,6 +256,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void laterBackupsStoreOnlyChangesAndSurvivePruning() throws IOException {
         CollectionClient points = fill("points", 0, 3000);
         Manifest first = backUp();
@@ -282,6 +284,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void newEmptyClusterDisplacesNoBackupOfAnother(@TempDir Path data) throws IOException {
         Path release020 = Path.of("../../tools/backup/src/test/resources/backup-v1");
         try (Stream<Path> files = Files.walk(release020)) {
@@ -323,6 +326,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void migrationsAndWritesLoseNothing() {
         CollectionClient points = fill("points", 0, 3000);
         List<Point> before = contents("points");
@@ -335,6 +339,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void concurrentBackupsEachContainAPrefixOfCausallyOrderedWrites() {
         CollectionClient points = fill("points", 0, 1009);
         AtomicInteger acknowledged = new AtomicInteger();
@@ -399,6 +404,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void copyContinuesFromThePinOfANewLeader(@TempDir Path data) throws IOException {
         List<String> endpoints =
                 Stream.generate(() -> "localhost:" + TestPorts.free()).limit(3).toList();
@@ -472,6 +478,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void lostPinRestartsTheBackup() {
         fill("first", 0, 1);
         fill("points", 0, 50);
@@ -526,6 +533,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void restoreContinuesAfterATimeout() {
         fill("points", 0, 50);
         Manifest manifest = backUp();

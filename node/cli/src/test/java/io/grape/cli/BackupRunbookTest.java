@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/how-to/backup.md, in order, on three nodes of which two are then lost. */
+@Tag("extended")
 class BackupRunbookTest {
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.cluster.ClusterRecord;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code grape cluster} against a real node process. */
+@Tag("extended")
 class ClusterCommandSystemTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a single-node demo with {@code --keep}, then runs the client commands against that node. */
+@Tag("extended")
 class CommandsSystemTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

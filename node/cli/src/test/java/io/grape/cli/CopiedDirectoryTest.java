@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Starts copies of data directories, and moves members, with the command lines that an operator uses. */
+@Tag("extended")
 class CopiedDirectoryTest {
     @TempDir
     private Path directory;

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -171,6 +172,7 @@ class DataCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void ingestLoadsFilterablePayloadsUuidsAndLargestDimension() throws IOException {
         String vector = "'vector':[" + "1,".repeat(65_535) + "1]";
         Path rows = file(
@@ -193,6 +195,7 @@ class DataCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void recallRecommendsCommandThatSetsDefaultEf() {
         load("random", 2500, 96);
         JsonNode report = json("collection recall random --samples 40 --ef 300,200,10 --target 0.9");
@@ -245,6 +248,7 @@ class DataCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void commandsStayWithinTheirShardKey() {
         assertThat(run("collection create tenants --dimension 1 --metric dot --sharding custom"))
                 .contains("sharding    custom");
@@ -269,6 +273,7 @@ class DataCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"parquet", "jsonl"})
+    @Tag("extended")
     void exportAndImportPreserveShardKeys(String format) throws IOException {
         StringBuilder rows = new StringBuilder();
         for (String key : List.of("1", "'1'", "'\\'1\\''", "''", "'[1]'", "'acme'", "18446744073709551615")) {
@@ -304,6 +309,7 @@ class DataCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void generatedIdsReplaceOnlyTheSameRowsOfTheSameKey() throws IOException {
         String first = "ingest -c generated --create " + file("first.jsonl", "[1,0]\n[0,1]\n");
         String second = "ingest -c generated " + file("second.jsonl", "[1,0]\n[1,1]\n");

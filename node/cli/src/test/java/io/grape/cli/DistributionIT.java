@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unpacks the release archive into a read-only path with a space in it, and runs it through a symbolic link. */
+@Tag("extended")
 class DistributionIT {
     private static final String VERSION = System.getProperty("grape.version");
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

@@ -152,6 +152,7 @@ class FileDamageScenario {
 
     @ParameterizedTest
     @CsvSource({"stopped, JOURNAL, FLIP", "crashed, JOURNAL, DELETE", "crashed, ROWS, TRUNCATE"})
+    @Tag("extended")
     void sampleIsSurvivedOrSalvaged(String template, Kind kind, Damage damage) throws IOException {
         everyDamageIsSurvivedOrSalvaged(template, kind, damage);
     }

@@ -57,6 +57,7 @@ class JoinSystemTest {
     }
 
     @Test
+    @Tag("extended")
     void singleNodeGrowsToThreeAndIsReplacedAtItsAddress() throws IOException {
         String seed = startFirst("shards: 16, replace-after-s: 77", "");
         try (GrapeClient client = connect(seed)) {

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher in a skeleton repository with a stub JDK that prints its arguments. */
+@Tag("extended")
 class LauncherTest {
     private static final int JAVA_EXIT_CODE = 42;
 

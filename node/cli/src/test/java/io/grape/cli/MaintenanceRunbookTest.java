@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the runbooks for certificate rotation and a full disk. */
 @Timeout(300)
+@Tag("extended")
 class MaintenanceRunbookTest {
     private static final int DIMENSION = 16_384;
 

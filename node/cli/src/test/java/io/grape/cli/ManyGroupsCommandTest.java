@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class ManyGroupsCommandTest {
     private static final NodeLimits LIMITS =
             new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 16, 256 << 10, 8L << 30, 32L << 30);

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Uses 1,000 keys on the gateway of a node that does not lead the metadata group. Each node has its own key file. */
+@Tag("extended")
 class ManyKeysSystemTest {
     private static final String SERVER_KEY = "chosen by the operator";
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger(AuditLog.LOGGER);

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code mvnw} without Maven, curl or unzip on the path, against a repository with a stub of Maven. */
+@Tag("extended")
 class MavenWrapperTest {
     private Path home;
     private Path archive;

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -194,6 +195,7 @@ class MigrateCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void resumesAfterTheLastCopiedIdAlthoughTheSourceChanged() {
         CollectionClient large = source.on(source.createCollection("large", 2, Metric.DOT));
         large.upsert(numbered(6000));

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs commands through {@code bin/grape} in a real JVM, and checks that only Grape writes to the console. */
+@Tag("extended")
 class QuietCommandsTest {
     /** Matches warnings of the class library and HotSpot, unified logging, and java.util.logging. */
     static final String JVM_WARNING = "WARNING|VM warning|\\[(warning|error) *]|INFO: |SLF4J";

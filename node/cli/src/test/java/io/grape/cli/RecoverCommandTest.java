@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,6 +86,7 @@ class RecoverCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void rejectsRunningNodeAndThenServesAllGroups() throws IOException {
         Path data = directory.resolve("several");
         Path restored = directory.resolve("alone");

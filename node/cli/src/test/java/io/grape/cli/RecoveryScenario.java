@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests recoveries after membership changes, and that a recovered node stays apart from its former cluster. */
+@Tag("extended")
 class RecoveryScenario {
     @TempDir
     private Path directory;

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests replica placement under write load while nodes join, drain, leave and fail. */
+@Tag("extended")
 class ReplicasSystemTest {
     private static final int POINTS = 300;
 

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
@@ -87,6 +88,7 @@ class ServedNodeTest {
     }
 
     @Test
+    @Tag("extended")
     void gatewayAndEmbeddedClientWorkAfterTheNodesClockJumps() throws IOException {
         AtomicLong suspendedNs = new AtomicLong();
         NodeEnvironment real = NodeEnvironment.DEFAULT;

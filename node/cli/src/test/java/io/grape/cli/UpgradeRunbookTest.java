@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/how-to/upgrade.md} under load. Nodes with a capped feature version stand for the old release. */
 @Timeout(120)
+@Tag("extended")
 class UpgradeRunbookTest {
     private static final int OLD = FeatureVersion.INITIAL;
     private static final int NEW = FeatureVersion.LATEST;

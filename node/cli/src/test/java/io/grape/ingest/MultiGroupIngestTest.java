@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import org.junit.jupiter.api.Tag;
 import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -142,6 +143,7 @@ class MultiGroupIngestTest {
     }
 
     @Test
+    @Tag("extended")
     void resumeDeduplicatesCommittedWritesInAllGroups() throws IOException {
         Path file = file("killed.fvecs");
         CollectionInfo collection = client.createCollection("killed", 2, Metric.EUCLIDEAN);

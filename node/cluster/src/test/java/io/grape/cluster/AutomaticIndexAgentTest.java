@@ -1,5 +1,6 @@
 package io.grape.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FeatureVersion;
@@ -76,6 +77,7 @@ class AutomaticIndexAgentTest {
     }
 
     @Test
+    @Tag("extended")
     void newLeaderGetsAnIndexThatItsPredecessorDidNotPassOn() {
         replicas.get(1).scanUntilIndexed();
         runAgents(1);

@@ -1,5 +1,6 @@
 package io.grape.gateway;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.json.Trees;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests REST batches on a node with one data group. Single quotes stand for double quotes. */
+@Tag("extended")
 class BatchTest {
     private static final int DIMENSION = 768;
     private static final int POINTS = 4;

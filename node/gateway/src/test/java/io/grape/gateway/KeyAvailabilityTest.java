@@ -1,5 +1,6 @@
 package io.grape.gateway;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stops one of three nodes, and with it the only replica of a data group. */
+@Tag("extended")
 class KeyAvailabilityTest {
     private static final int STOPPED_NODE = 2;
     private static final List<ShardKey> KEYS =

@@ -1,5 +1,6 @@
 package io.grape.gateway;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import io.grape.model.json.Trees;
 import java.io.IOException;
@@ -78,6 +79,7 @@ class RestApiTest {
     }
 
     @Test
+    @Tag("extended")
     void fuzzedRequestsNeverCauseServerErrors() throws IOException {
         long seed = Long.getLong("grape.seed", 1);
         Random random = new Random(seed);

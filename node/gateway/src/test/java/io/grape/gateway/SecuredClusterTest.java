@@ -1,5 +1,6 @@
 package io.grape.gateway;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.Role;
@@ -31,6 +32,7 @@ import tools.jackson.databind.JsonNode;
 
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(120)
+@Tag("extended")
 class SecuredClusterTest {
     private static final String POINTS = "/collections/c/points";
 

@@ -1,5 +1,6 @@
 package io.grape.gateway;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -132,6 +133,7 @@ class StrictModeTest {
     }
 
     @Test
+    @Tag("extended")
     void filterOfAHundredThousandEqualitiesPassesUnlessItIsLimited() {
         String files = IntStream.range(0, 50_000)
                 .mapToObj(i ->

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that an admin request is acknowledged only after the metadata group commits it. */
+@Tag("extended")
 class AdminRequestCommitTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int GROUP = 1;

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.Aeron;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the counters that a node exposes to AeronStat. */
+@Tag("extended")
 class AeronCountersTest {
     @TempDir
     private Path directory;

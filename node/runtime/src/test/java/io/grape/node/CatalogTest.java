@@ -121,6 +121,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("extended")
     void eachCallUsesExactlyOneCollectionWhileAnAliasIsSwitched() {
         CollectionInfo blue = filled("blue");
         CollectionInfo green = filled("green");
@@ -215,6 +216,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("extended")
     void callsThatRaceWithADroppedVectorFailCleanly() {
         CollectionClient schema = admin.on(filled("racing"));
         CollectionClient racing = user.on("racing");

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,6 +138,7 @@ class CollectionOperationsTest {
     }
 
     @Test
+    @Tag("extended")
     void largePagesAndRetrievalsAreComplete() {
         CollectionInfo collection = grape.client().createCollection("heavy", 2, Metric.DOT);
         // More than the 16 MiB that the only group returns at a time.

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Makes the same calls on two nodes with two groups each. One has feature version 2, so its client sends only general
  * messages. The other's client chooses compact ones, which must make no observable difference.
  */
+@Tag("extended")
 class CompactMessagesTest {
     private static final long SEED = Long.getLong("grape.test.seed", 61);
     private static final int IDS = 40;

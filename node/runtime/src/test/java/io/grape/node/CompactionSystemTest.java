@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that compaction reclaims the space of overwritten points while they remain readable. */
+@Tag("extended")
+@Tag("dedicated")
 class CompactionSystemTest {
     private static final int POINTS = 500;
     private static final int ROUNDS = 50;

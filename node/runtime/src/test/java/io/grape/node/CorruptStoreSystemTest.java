@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three in-process nodes and corrupts the files of one while it is stopped. */
+@Tag("extended")
 class CorruptStoreSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int POINTS = 1_500;

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Flips one bit of point 7 in two-point collections of a single node whose checkpoints trim the log. */
+@Tag("extended")
 class DamagedPointSystemTest {
     private static final int GROUP = 1;
     private static final long DAMAGED = 7;

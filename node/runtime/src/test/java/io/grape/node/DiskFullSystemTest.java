@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node whose file system fills up while the journal still has enough space. */
 @Timeout(300)
+@Tag("extended")
 class DiskFullSystemTest {
     private static final int DIMENSION = 1024;
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Measures data directories by the lengths of their files, which are never less than the data that they hold. */
+@Tag("extended")
 class DiskUsageSystemTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int DIMENSION = 768;

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
@@ -57,6 +58,7 @@ class EmbeddedGrapeTest {
     }
 
     @Test
+    @Tag("extended")
     void largeMessagesAndAliasesWorkOverSharedMemory() {
         try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
             grape.client().createCollection("books-v1", CollectionSchema.empty());
@@ -71,6 +73,7 @@ class EmbeddedGrapeTest {
     }
 
     @Test
+    @Tag("extended")
     void embeddedNodesReplicateAndServeRemoteClients() {
         List<MemberConfig> members = List.of(
                 new MemberConfig(1, "localhost:" + TestPorts.free()),

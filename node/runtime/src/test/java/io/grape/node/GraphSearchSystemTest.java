@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests approximate and exact search on a node with a graph index, and that a restart reuses the index. */
+@Tag("extended")
 class GraphSearchSystemTest {
     private static final int DIMENSION = 16;
     private static final int POINTS = 1_500;

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stalls parts of a cluster whose nodes all stay reachable, and compares what clients and nodes report. */
 @Timeout(300)
+@Tag("extended")
 class HealthSystemTest {
     private static final int GROUP = 1;
     private static final List<Integer> NODES = List.of(1, 2, 3);

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads a collection whose keys all use the same ids, and compares the results with a collection of one key's points. */
+@Tag("extended")
 class KeyedReadSystemTest {
     private static final CollectionSchema SCHEMA = CollectionSchema.of(2, Metric.DOT)
             .withVector("words", VectorSpec.bm25())

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes under two shard keys that start in different groups and end in the same store. */
+@Tag("extended")
 class KeyedWritesSystemTest {
     private static final Selector ALL = where(Filter.all());
     private static final ShardKey ABSENT = ShardKey.of("absent");

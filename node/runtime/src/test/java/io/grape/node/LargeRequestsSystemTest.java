@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Sends batches, points and results far above the size of an Aeron message to three nodes with default limits. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class LargeRequestsSystemTest {
     private static final int DIMENSION = 3072;
 

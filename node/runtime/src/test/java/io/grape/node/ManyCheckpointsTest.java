@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests resource use at shutdown, when all groups checkpoint at the same time. */
+@Tag("extended")
 class ManyCheckpointsTest {
     private static final int GROUPS = 32;
     private static final int POINTS = 500;

@@ -121,6 +121,7 @@ class OperationsDuringMigrationTest {
     }
 
     @Test
+    @Tag("extended")
     void incrementsByIdAndByFilterAreAppliedExactlyOnce() throws InterruptedException {
         CollectionInfo info = client.createCollection("counters", 1, Metric.EUCLIDEAN);
         CollectionClient counters = client.on(info);
@@ -197,6 +198,7 @@ class OperationsDuringMigrationTest {
     }
 
     @Test
+    @Tag("extended")
     void everyStageOfAQueryReturnsEveryPointOnce() throws InterruptedException {
         QueryRequest all = QueryRequest.sample().limit(2 * allIds().size());
         runDuringMigrations(
@@ -207,6 +209,7 @@ class OperationsDuringMigrationTest {
     }
 
     @Test
+    @Tag("extended")
     void batchAndSingleSearchesReturnEveryPointOnce() throws InterruptedException {
         List<QueryRequest> queries = List.of(
                 QueryRequest.nearest(0).limit(POINTS),
@@ -243,6 +246,7 @@ class OperationsDuringMigrationTest {
      * order.
      */
     @Test
+    @Tag("extended")
     void changeFeedsContainEachWriteOnceInOrder() throws InterruptedException {
         AtomicInteger round = new AtomicInteger(1);
         runDuringMigrations(5, () -> write(client, round.incrementAndGet()));

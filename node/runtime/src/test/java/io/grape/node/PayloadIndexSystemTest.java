@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that every replica builds and uses its payload index, however it obtained its store. */
+@Tag("extended")
 class PayloadIndexSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final CheckpointSettings CHECKPOINTS = new CheckpointSettings(100, 1024, 300, 20, 256);

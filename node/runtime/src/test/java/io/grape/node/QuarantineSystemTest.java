@@ -46,6 +46,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Overwrites four bytes in each of 29 vectors in the files of a running node. */
+@Tag("extended")
+@Tag("dedicated")
 class QuarantineSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long[] IDS = LongStream.range(0, 29 * 4).toArray();

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.query.Expression.constant;
 import static io.grape.model.query.Expression.variable;
@@ -64,6 +65,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Runs every kind of read on one group and on three, against scores computed by hand and against each other. */
+@Tag("dedicated")
 class QuerySystemTest {
     private static final CollectionSchema SCHEMA = CollectionSchema.of(2, Metric.DOT)
             .withVector("line", VectorSpec.dense(1, Metric.EUCLIDEAN))
@@ -469,6 +471,7 @@ class QuerySystemTest {
     }
 
     @Test
+    @Tag("extended")
     void groupsEqualThoseOfTheCompleteRanking() {
         QueryRequest line = nearest(290).using("line");
         for (QueryRequest query : List.of(
@@ -490,6 +493,7 @@ class QuerySystemTest {
     }
 
     @Test
+    @Tag("extended")
     void groupsAreFoundAndFilledBeyondTheLimitsOfPrefetches() {
         QueryRequest line = nearest(-1).using("line").limit(2);
         List<Hit> ranking = allChunks(line);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares real nodes with a naive model under random requests. {@code -Dgrape.test.seed=N} selects other requests.
  * Requests continue during background events, so from the first of these a run also depends on timing.
  */
+@Tag("dedicated")
 class ReferenceModelSystemTest {
 
     private static final long SEED = Long.getLong("grape.test.seed", 1);

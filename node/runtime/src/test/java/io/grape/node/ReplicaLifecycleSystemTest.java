@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves and wipes replicas in a running cluster. */
+@Tag("extended")
 class ReplicaLifecycleSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int GROUP = 1;

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages one node of three at a time. Node 0 founded the cluster alone, so its configuration names no peer. */
+@Tag("extended")
 class SelfRepairSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int GROUP = 1;

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three in-process nodes and stops one while the others compact their logs beyond its last entry. */
+@Tag("extended")
+@Tag("dedicated")
 class SnapshotSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTRIES = 6_000;

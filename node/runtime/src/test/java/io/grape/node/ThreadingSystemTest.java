@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -70,6 +71,7 @@ class ThreadingSystemTest {
     }
 
     @Test
+    @Tag("extended")
     void stoppedNodeCanBeGarbageCollected() {
         WeakReference<Object> replica;
         try (var nodes =
@@ -89,6 +91,7 @@ class ThreadingSystemTest {
     }
 
     @Test
+    @Tag("extended")
     void singleNodeKeepsItsGroupsUnderAnyThreadCount() {
         GroupSettings twoGroups = GroupSettings.defaults().withInitialGroups(2);
         try (var nodes = new TestNodes(directory, CHECKPOINTS, 1, twoGroups, OperationSettings.embedded())) {
@@ -149,6 +152,7 @@ class ThreadingSystemTest {
     }
 
     @Test
+    @Tag("extended")
     void foundersWithDifferentLayoutsReplicateMigrateAndFailOver() {
         try (var nodes = new TestNodes(
                 directory,

@@ -95,6 +95,7 @@ class TlsClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void majorityKeepsServingAndRejectsNodeOfAnotherCa() {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free()));

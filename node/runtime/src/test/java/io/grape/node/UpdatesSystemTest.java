@@ -44,6 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs updates against three nodes. */
+@Tag("extended")
+@Tag("dedicated")
 class UpdatesSystemTest {
     private static TestNodes nodes;
     private static GrapeClient client;

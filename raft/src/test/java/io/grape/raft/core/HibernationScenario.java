@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -35,6 +36,7 @@ class HibernationScenario {
 
     @ParameterizedTest(name = "R={0}")
     @ValueSource(ints = {2, 3, 5})
+    @Tag("extended")
     void groupRecoversFromFaultsAndHibernatesAgain(int size) {
         int hibernatedRounds = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -65,6 +67,7 @@ class HibernationScenario {
     }
 
     @Test
+    @Tag("extended")
     void hibernatingGroupElectsNewLeaderOnlyAfterLeaderCrash() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimCluster cluster = cluster(3, seed, RaftRules.PAPER);

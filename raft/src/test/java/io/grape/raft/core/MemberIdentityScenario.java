@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -179,6 +180,7 @@ class MemberIdentityScenario {
     }
 
     @Test
+    @Tag("extended")
     void safetyHoldsWhileNodesAreWipedAndReplacedUnderRandomFaults() {
         long wipes = 0;
         long committed = 0;

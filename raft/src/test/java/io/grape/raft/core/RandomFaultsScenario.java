@@ -1,5 +1,6 @@
 package io.grape.raft.core;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs seeded schedules of message loss, duplication, reordering, partitions and crashes, then verifies progress
  * after the faults stop.
  */
+@Tag("extended")
 class RandomFaultsScenario {
     private static final int SEEDS = scaled(100);
 

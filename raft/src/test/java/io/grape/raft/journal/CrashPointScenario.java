@@ -1,5 +1,6 @@
 package io.grape.raft.journal;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ParameterizedClass
 @EnumSource(JournalBackEnd.class)
+@Tag("extended")
 class CrashPointScenario {
     @Parameter
     JournalBackEnd backEnd;

@@ -1,5 +1,6 @@
 package io.grape.raft.journal;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import java.util.Random;
  * Checks against a model that, after any sequence of operations and process crashes, exactly the flushed state is
  * recovered.
  */
+@Tag("extended")
 class JournalProperty {
     private static final int GROUPS = 3;
     private static final Path DIRECTORY = Path.of("virtual");

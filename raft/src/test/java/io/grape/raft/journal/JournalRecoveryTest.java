@@ -1,5 +1,6 @@
 package io.grape.raft.journal;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static io.grape.raft.journal.Journals.segments;
@@ -88,6 +89,7 @@ class JournalRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void batchTornAtAnyByteIsTruncated() throws IOException {
         Path directory = fourBatches();
         Path file = segments(directory).getFirst();
@@ -122,6 +124,7 @@ class JournalRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void bitFlipInLastBatchTruncatesIt() throws IOException {
         Path directory = fourBatches();
         Path file = segments(directory).getFirst();

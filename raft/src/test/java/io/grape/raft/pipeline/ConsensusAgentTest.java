@@ -1,5 +1,6 @@
 package io.grape.raft.pipeline;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -285,6 +286,7 @@ class ConsensusAgentTest {
     }
 
     @Test
+    @Tag("extended")
     void writePathDoesNotAllocateInSteadyState() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();

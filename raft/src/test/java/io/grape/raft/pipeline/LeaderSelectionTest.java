@@ -1,5 +1,6 @@
 package io.grape.raft.pipeline;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.Role;
@@ -73,6 +74,7 @@ class LeaderSelectionTest {
     }
 
     @Test
+    @Tag("extended")
     void coldNodeReceivesLeadershipOnlyAfterWarmupOrTimeout() throws Exception {
         int id = (leader().nodeId + 1) % 3;
         for (boolean warmsUp : new boolean[] {true, false}) {

@@ -1,5 +1,6 @@
 package io.grape.raft.pipeline;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -27,6 +28,7 @@ class ManyGroupsScenario {
 
     @ParameterizedTest(name = "groups={0}")
     @ValueSource(ints = {1, 64, 1024})
+    @Tag("extended")
     void groupsElectWriteHibernateFailOverAndHibernateAgain(int groups) throws Exception {
         try (GroupCluster cluster = new GroupCluster(3, groups, HIBERNATING, directory)) {
             cluster.awaitLeaders(3_000);
@@ -132,6 +134,7 @@ class ManyGroupsScenario {
     }
 
     @Test
+    @Tag("extended")
     void idleCyclesAndProposalsDoNotAllocateWith64Groups() throws Exception {
         try (GroupCluster cluster = new GroupCluster(3, 64, HIBERNATING, directory)) {
             cluster.awaitLeaders(3_000);

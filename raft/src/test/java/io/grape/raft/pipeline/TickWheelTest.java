@@ -1,5 +1,6 @@
 package io.grape.raft.pipeline;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
@@ -50,6 +51,7 @@ class TickWheelTest {
 
     /** Checks against a model that a slot which is rescheduled after each early expiry fires on time. */
     @Test
+    @Tag("extended")
     void noDeadlineIsMissedUnderRandomSchedulesAndPauses() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);

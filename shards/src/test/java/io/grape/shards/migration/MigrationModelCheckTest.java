@@ -1,5 +1,6 @@
 package io.grape.shards.migration;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.migration.MigrationModel.ModelState;
@@ -155,6 +156,7 @@ class MigrationModelCheckTest {
     }
 
     @Test
+    @Tag("extended")
     void disablingStaleMessageGuardAllowsTwoOwners() {
         assertUnsafe(
                 new MigrationGuards() {

@@ -1,5 +1,6 @@
 package io.grape.shards.planner;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.table.NodeSpec;
@@ -33,6 +34,7 @@ class PlacementQualityTest {
         "3, 4096", "5, 4096", "10, 4096", "50, 4096", "100, 4096",
         "3, 16384", "5, 16384", "10, 16384", "50, 16384", "100, 16384"
     })
+    @Tag("extended")
     void deviationAndMovementAreNearOptimal(int nodes, int shards) throws IOException {
         Topology topology = topology(nodes);
         Placement placement = RingPlacement.place(topology, shards, RF);
@@ -61,6 +63,7 @@ class PlacementQualityTest {
     }
 
     @Test
+    @Tag("extended")
     void randomMembershipChangesStayWithinOnePercentOfMinimumMoves() throws IOException {
         Random random = new Random(300);
         List<NodeSpec> nodes = new ArrayList<>(topology(20).nodes());

@@ -1,5 +1,6 @@
 package io.grape.shards.planner;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.SeededTest;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+@Tag("extended")
 class PlannerProperty {
     @SeededTest(cases = 100)
     void plannedPlacementIsWellFormedAndMeetsQuotas(long seed) {

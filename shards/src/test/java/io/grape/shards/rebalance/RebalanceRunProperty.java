@@ -1,5 +1,6 @@
 package io.grape.shards.rebalance;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Range;
@@ -36,6 +37,7 @@ class RebalanceRunProperty {
     }
 
     @SeededTest(cases = 200)
+    @Tag("extended")
     void runTerminatesWithinConcurrencyLimit(@Range(min = 2, max = 7) int groups, long seed) {
         Random random = new Random(seed);
         ShardTable table = skewedTable(random, groups);

@@ -44,6 +44,7 @@ class LargeClusterScenario {
     }
 
     @Test
+    @Tag("extended")
     void staysBalancedThroughJoinsFailuresAndRemovals() {
         for (int nodeId = 2; nodeId <= 50; nodeId++) {
             join(nodeId);
@@ -81,6 +82,7 @@ class LargeClusterScenario {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("extended")
     void swapsEvenOutMeasuredSizeOrLoad(boolean isSize) {
         growToFifty();
         long[] amounts = new long[SHARDS];

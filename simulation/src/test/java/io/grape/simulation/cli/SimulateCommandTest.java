@@ -35,6 +35,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void defaultSeedsMoveShardsAndReplicas() {
         assertThat(run("--seeds", "6", "--fault-ms", "1000")).as(out::toString).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).containsPattern(" [1-9]\\d* migrations committed, .* [1-9]\\d* replica moves");
@@ -48,6 +49,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void finalCheckWaitsForAMigrationThatStartsAfterHealing() {
         assertThat(run("--seed", "1040591")).as(out::toString).isEqualTo(ExitCode.OK);
     }
@@ -58,6 +60,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void failurePrintsMinimizedScriptAndReproductionCommand() throws IOException {
         assertThat(run("--defect", "DISK_IGNORES_SYNC", "--from", "4", "--seeds", "10", "--groups", "1"))
                 .isEqualTo(ExitCode.CHECK_FAILED);
@@ -94,6 +97,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void eachStepModeListsRunsThatMissTheirStep() {
         assertThat(run(
                         "--each-step",

@@ -1,5 +1,6 @@
 package io.grape.simulation.linearizability;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Range;
@@ -13,6 +14,7 @@ class CheckerProperty {
     private static final LinearizabilityChecker CHECKER = new LinearizabilityChecker();
 
     @SeededTest(cases = 500)
+    @Tag("extended")
     void acceptsHistoriesOfCorrectRegister(
             long seed, @Range(min = 1, max = 8) int clients, @Range(min = 1, max = 40) int values) {
         History history = new RandomHistories(new SplittableRandom(seed), values).run(60, clients);
@@ -22,6 +24,7 @@ class CheckerProperty {
     }
 
     @SeededTest(cases = 3_000)
+    @Tag("extended")
     void agreesWithBruteForceOnMutatedHistories(long seed, @Range(min = 1, max = 3) int mutations) {
         History history = mutatedHistory(seed, mutations);
         CheckReport report = CHECKER.check(history);

@@ -1,5 +1,6 @@
 package io.grape.transport.driver;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.transport.driver.PacedRetransmitFlowControl.INITIAL_CHUNK_BYTES;
 import static io.grape.transport.driver.PacedRetransmitFlowControl.INITIAL_TIMEOUT_NS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -78,6 +79,7 @@ class PacedRetransmitFlowControlTest {
     }
 
     @Test
+    @Tag("extended")
     void limitsSendAmplificationOnSlowLink() throws IOException {
         try (DriverHandle driver =
                 DriverHandle.forClient(DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER), 102)) {

@@ -1,5 +1,6 @@
 package io.grape.vectors.collection;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -23,6 +24,7 @@ class IndexBuilderTest {
     private static final int CYCLES = 200;
 
     @Test
+    @Tag("extended")
     void compactedCopyCatchesUpWhileWritesKeepTheBuilderBusy(@TempDir Path directory) {
         Column column = Column.dense(0, DIMENSION, Metric.EUCLIDEAN);
         Random random = new Random(62);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a node as a container would: behind a published port, with little shared memory. Needs {@code bin/own-network}. */
+@Tag("extended")
 class ContainerScenario {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String PUBLISHED = "10.99.0.1:19410";

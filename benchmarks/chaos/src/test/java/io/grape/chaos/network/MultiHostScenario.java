@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests connectivity between separate hosts and verifies that network faults take effect. Skipped if
  * {@code bin/own-network} fails.
  */
+@Tag("extended")
 class MultiHostScenario {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int REMOTE_NODE = 1;

@@ -1,5 +1,6 @@
 package io.grape.chaos.pitfalls;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * Tests the journal and state machine against bugs known from other systems. {@link InjectedStorageBugsScenario}
  * finds each test by the pitfall number in its name.
  */
+@Tag("extended")
 class StoragePitfallsTest {
     private static final int SEGMENT_BYTES = 4096;
     private static final short COMMAND = EntryType.COMMAND.value();

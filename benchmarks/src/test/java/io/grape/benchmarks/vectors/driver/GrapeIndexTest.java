@@ -1,5 +1,6 @@
 package io.grape.benchmarks.vectors.driver;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class GrapeIndexTest {
     @Test
     void buildFailsInsteadOfHangingWithTooFewRows(@TempDir Path directory) throws IOException {

@@ -1,10 +1,12 @@
 package io.grape.testbed.process;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class SubprocessTest {
     @Test
     void failureIncludesOutput() {

@@ -1,5 +1,6 @@
 package io.grape.cluster.migration;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.RequestView;
@@ -140,6 +141,7 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     }
 
     @Test
+    @Tag("extended")
     void rowsTouchedBetweenSealAndOpenDoNotDependOnShardSize() {
         start(500);
         long small = accessesOfCutover(1, 2);

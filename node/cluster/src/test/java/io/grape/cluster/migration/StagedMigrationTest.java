@@ -1,5 +1,6 @@
 package io.grape.cluster.migration;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.migration.group.ShardViews;

@@ -1,5 +1,6 @@
 package io.grape.cluster.placement;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.RaftGroup;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves a replica from node 1 to node 4, killing a node at each step of the move in turn. */
+@Tag("extended")
 class ReplicaMoveCrashTest {
     private static final int GROUP = 1;
     private static final int FROM = 1;

@@ -1,5 +1,6 @@
 package io.grape.gateway.admin;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
@@ -91,6 +92,7 @@ class AdminRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void administersThreeNodesAndRespondsWithoutAQuorum(@TempDir Path directory) throws IOException {
         try (TestCluster three = TestCluster.start(directory, 3, false)) {
             cluster = three;

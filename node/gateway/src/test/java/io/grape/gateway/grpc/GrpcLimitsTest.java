@@ -1,5 +1,6 @@
 package io.grape.gateway.grpc;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +42,7 @@ class GrpcLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"identity", "gzip"})
+    @Tag("extended")
     void oversizedRequestsAreRejectedAndTheirMemoryIsReleased(String compression) {
         try (Gateway gateway = gateway(8, Duration.ofSeconds(30));
                 TextClient client = new TextClient(gateway)) {

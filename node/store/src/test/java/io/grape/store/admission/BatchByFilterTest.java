@@ -1,5 +1,6 @@
 package io.grape.store.admission;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -24,6 +25,7 @@ class BatchByFilterTest {
     private static final int IDS = 6;
 
     @Test
+    @Tag("extended")
     void oneOperationPerDocumentDoesNotTestEveryFilterOnEveryPoint(@TempDir Path directory) {
         int documents = 3_000;
         try (LeaderFixture leader = new LeaderFixture(directory)) {

@@ -1,5 +1,6 @@
 package io.grape.store.admission;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes that would take minutes, or the whole heap, if they were applied naively. */
+@Tag("extended")
 class PoisonWritesTest {
     private LeaderFixture leader;
 

@@ -1,5 +1,6 @@
 package io.grape.store.capacity;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.RequestView;
@@ -121,6 +122,7 @@ class IndexingBackpressureTest {
     }
 
     @Test
+    @Tag("extended")
     void backlogDuringSearchesLimitsWritesToHalfIndexingRate(@TempDir Path directory) {
         int dimension = 16;
         int rows = 3_000;

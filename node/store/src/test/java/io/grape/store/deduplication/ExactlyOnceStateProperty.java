@@ -1,5 +1,6 @@
 package io.grape.store.deduplication;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
@@ -26,6 +27,7 @@ import java.util.SplittableRandom;
  * <p>Every write creates the same collection. This always succeeds, and the response reveals the index at which it
  * was applied.
  */
+@Tag("extended")
 class ExactlyOnceStateProperty {
     private static final int CLIENTS = 6;
     private static final int MAX_CLIENTS = 4;

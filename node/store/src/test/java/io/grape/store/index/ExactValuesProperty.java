@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FeatureVersion;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares indexes and scans with BigDecimal arithmetic, on numbers around the limits of doubles and 64-bit integers. */
+@Tag("extended")
 class ExactValuesProperty {
     private static final PayloadPath PATH = PayloadPath.parse("a");
     private static final int ROWS = 700;

@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,6 +42,7 @@ class ManyAlternativesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("extended")
     void disjunctionMatchesWhatItsAlternativesMatch(long seed, @TempDir Path directory) {
         Random random = new Random(seed);
         List<Filter> alternatives =
@@ -75,6 +77,7 @@ class ManyAlternativesTest {
     }
 
     @Test
+    @Tag("extended")
     void longListsOfEqualitiesAreAdmittedAndCheap() {
         List<Filter> equalities = IntStream.range(0, 100_000)
                 .<Filter>mapToObj(i -> field("b").eq(i))

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Searches keys that share one graph. Their sizes follow a power law. The vectors of even keys are mixed around the
  * origin, and those of each odd key form a cluster of their own.
  */
+@Tag("extended")
 class ManyKeysTest {
     private static final int DIMENSION = 16;
     private static final int K = 10;

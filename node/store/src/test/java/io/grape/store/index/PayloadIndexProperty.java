@@ -35,6 +35,7 @@ import org.roaringbitmap.RoaringBitmap;
 import tools.jackson.databind.JsonNode;
 
 /** Compares indexed reads with the evaluator, under random writes, lag, schema changes, restarts and rollbacks. */
+@Tag("extended")
 class PayloadIndexProperty {
     @TempDir
     Path directory;

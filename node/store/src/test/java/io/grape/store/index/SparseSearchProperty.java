@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.Vector;
@@ -38,6 +39,7 @@ class SparseSearchProperty {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void pruningChangesNeitherScoresNorTies(Weights weights, @TempDir Path directory) throws IOException {
         try (IndexFixture fixture = new IndexFixture(directory, IndexFixture.BASE_SCHEMA)) {
             load(fixture, weights);

@@ -214,6 +214,7 @@ class StoreIndexTest {
     }
 
     @Test
+    @Tag("extended")
     void readersAreUnaffectedByConcurrentWritesFlushesAndMerges() {
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
             for (int round = 0; round < 30; round++) {

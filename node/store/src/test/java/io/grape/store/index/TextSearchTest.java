@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FeatureVersion;
@@ -126,6 +127,7 @@ class TextSearchTest {
     }
 
     @Test
+    @Tag("extended")
     void textThatYieldsTokensIsFoundByItselfUnderAnyOptions() throws IOException {
         for (int round = 0; round < 60; round++) {
             TextAnalysis options = randomOptions();

@@ -1,5 +1,6 @@
 package io.grape.store.index;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.PayloadPath;
@@ -73,6 +74,7 @@ class VisibleRowsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void readsOfOldAndNewSnapshotsSeeExactlyTheVisibleRows(Sharding sharding) {
         open(sharding);
         writeRandomly(1_500);
@@ -98,6 +100,7 @@ class VisibleRowsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void hugeHiddenShardCostsNothingAfterTheFirstRequest(Sharding sharding) {
         open(sharding);
         PointId first = id(0, 0);

@@ -1,5 +1,6 @@
 package io.grape.store.replica;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -139,6 +140,7 @@ class CorruptionRepairScenario {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(Corruption.class)
+    @Tag("extended")
     void memberRepairsCorruptionFromPeersAtStartup(Corruption corruption) throws Exception {
         try (CheckpointCluster cluster =
                 new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {

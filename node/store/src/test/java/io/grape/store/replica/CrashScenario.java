@@ -1,5 +1,6 @@
 package io.grape.store.replica;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,6 +48,7 @@ class CrashScenario {
 
     @ParameterizedTest(name = "crash at {0}")
     @MethodSource("io.grape.store.replica.CrashTestSupport#checkpointSteps")
+    @Tag("extended")
     void crashDuringCheckpointLosesNoWrites(CheckpointStep step) throws Exception {
         for (int occurrence = 1; occurrence <= 2; occurrence++) {
             try (CheckpointCluster cluster = new CheckpointCluster(
@@ -74,6 +76,7 @@ class CrashScenario {
 
     @ParameterizedTest(name = "crash at {0}")
     @MethodSource("io.grape.store.replica.CrashTestSupport#installSteps")
+    @Tag("extended")
     void crashDuringSnapshotInstallLosesNoWrites(CheckpointStep step) throws Exception {
         try (CheckpointCluster cluster =
                 new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 20), 4096)) {

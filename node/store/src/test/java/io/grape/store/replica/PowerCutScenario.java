@@ -1,5 +1,6 @@
 package io.grape.store.replica;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.store.checkpoint.CheckpointStep;
@@ -70,6 +71,7 @@ class PowerCutScenario {
 
     @ParameterizedTest(name = "power loss at {0}")
     @MethodSource("io.grape.store.replica.CrashTestSupport#checkpointSteps")
+    @Tag("extended")
     void powerLossDuringCheckpointLosesNoWrites(CheckpointStep step) throws Exception {
         for (int seed = 0; seed < 2; seed++) {
             Path home = directory.resolve(Integer.toString(seed));
@@ -97,6 +99,7 @@ class PowerCutScenario {
 
     @ParameterizedTest(name = "power loss at {0}")
     @EnumSource(from = "CAPTURED", to = "OLD_REMOVED")
+    @Tag("extended")
     void powerLossWhileCheckpointIsRewrittenLosesNoWrites(CheckpointStep step) throws Exception {
         try (CheckpointCluster cluster = singleNodeWithoutPeriodicCheckpoints()) {
             PowerLossDisk disk = new PowerLossDisk(cluster.directory(1));
@@ -160,6 +163,7 @@ class PowerCutScenario {
     }
 
     @Test
+    @Tag("extended")
     void powerLossAtRandomTimesLosesNoWrites() throws Exception {
         List<Long> stamps = new ArrayList<>();
         Path images = directory.resolve("images");
@@ -207,6 +211,7 @@ class PowerCutScenario {
 
     @ParameterizedTest(name = "power loss at {0}")
     @MethodSource("io.grape.store.replica.CrashTestSupport#installSteps")
+    @Tag("extended")
     void powerLossDuringSnapshotInstallLosesNoWrites(CheckpointStep step) throws Exception {
         Path surviving = directory.resolve("left");
         try (CheckpointCluster cluster =

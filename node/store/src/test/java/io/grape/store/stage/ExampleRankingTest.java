@@ -1,5 +1,6 @@
 package io.grape.store.stage;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.model.query.Query.Strategy.AVERAGE_VECTOR;
 import static io.grape.model.query.Query.Strategy.BEST_SCORE;
 import static io.grape.model.query.Query.Strategy.SUM_SCORES;
@@ -210,6 +211,7 @@ class ExampleRankingTest {
     }
 
     @Test
+    @Tag("extended")
     void manyCopiesAreFoundWithoutAScanAfterTheirEdgesAreCut(@TempDir Path directory) {
         try (RankedStore repaired = new RankedStore(directory, DIMENSION, Metric.COSINE)) {
             for (int id = 2 * POINTS - 1; id >= 0; id--) {
@@ -234,6 +236,7 @@ class ExampleRankingTest {
     }
 
     @Test
+    @Tag("extended")
     void targetWithOnlyNegativeCosinesIsScannedFor(@TempDir Path directory) {
         try (RankedStore positive = new RankedStore(directory, 3, Metric.COSINE)) {
             for (int id = 0; id < POINTS; id++) {

@@ -1,5 +1,6 @@
 package io.grape.store.text;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,6 +86,7 @@ class TextAnalyzerTest {
 
     /** Apply uses these tokens. If an upgrade of Lucene, ICU or the JDK changes them, older entries still need the old ones. */
     @Test
+    @Tag("extended")
     void tokensOfAReleaseNeverChange() throws IOException {
         assertThat(GoldenTokens.describe(
                         List.of(Tokenizer.WORD, Tokenizer.WHITESPACE, Tokenizer.PREFIX),

@@ -1,5 +1,6 @@
 package io.grape.shards.migration.group;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.migration.MigrationGuards;
@@ -57,6 +58,7 @@ class MigrationGuardsTest {
     }
 
     @Test
+    @Tag("extended")
     void takingOwnershipBeforeCommitIsUnsafe() {
         assertUnsafe(new MigrationGuards() {
             @Override
@@ -107,6 +109,7 @@ class MigrationGuardsTest {
     }
 
     @Test
+    @Tag("extended")
     void openingBeforeSourceReleasesIsUnsafe() {
         assertUnsafe(new MigrationGuards() {
             @Override

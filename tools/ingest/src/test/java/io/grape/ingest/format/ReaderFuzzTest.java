@@ -24,6 +24,7 @@ class ReaderFuzzTest {
             Set.of(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED, ErrorCode.INVALID_CONFIGURATION);
 
     @Test
+    @Tag("extended")
     void randomBytesAreParsedOrRejected() throws IOException {
         for (long seed = 1; seed <= scaled(300); seed++) {
             randomBytesAreParsedOrRejected(seed);

@@ -1,5 +1,6 @@
 package io.grape.cli.demo.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests process management with a stub node that prints its arguments and waits. */
+@Tag("extended")
 class LocalClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
