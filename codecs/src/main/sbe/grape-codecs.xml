@@ -20,7 +20,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.grape.codecs.sbe"
                    id="7"
-                   version="5"
+                   version="6"
                    semanticVersion="0.1"
                    description="Grape wire protocol and journal records"
                    byteOrder="littleEndian">
@@ -61,7 +61,6 @@
             <validValue name="PURGE" description="Either group: forget a shard whose rows have been deleted">6</validValue>
             <validValue name="CLEAN" description="Either group, after ABORT: discard the migration state">7</validValue>
             <validValue name="OPEN" description="Destination, after DROP: start accepting writes">8</validValue>
-            <validValue name="EXPORT_IN_PLACE" sinceVersion="5" description="Source: EXPORT_BEGIN for a destination that imports the rows in place">9</validValue>
         </enum>
         <enum name="PlacementAction" encodingType="uint8" description="Placement change recorded by the metadata group">
             <validValue name="ASSIGN" description="Set the nodes that should host the group">0</validValue>
@@ -111,7 +110,7 @@
             <validValue name="TRUE" description="True">1</validValue>
         </enum>
         <enum name="Consistency" encodingType="uint8" description="Consistency level of a read">
-            <validValue name="LINEARIZABLE" description="Sees every write acknowledged before the read started; served by the leader or, from feature version 3 on, by a follower">0</validValue>
+            <validValue name="LINEARIZABLE" description="Sees every write acknowledged before the read started; served by the leader or by a follower">0</validValue>
             <validValue name="AT_LEAST_POSITION" description="The replica waits until it has applied minPosition">1</validValue>
             <validValue name="LOCAL" description="Sees whatever the replica has applied">2</validValue>
         </enum>
@@ -223,7 +222,7 @@
 
         <composite name="journalSegmentHeader" description="First 64 bytes of a journal segment file">
             <type name="magic" primitiveType="uint64" description="ASCII GRAPEJNL"/>
-            <type name="formatVersion" primitiveType="uint32" description="Currently 2; version 1 is also readable"/>
+            <type name="formatVersion" primitiveType="uint32" description="Currently 3"/>
             <type name="salt" primitiveType="uint32" description="Checksum salt; changes each time the file is recycled"/>
             <type name="sequence" primitiveType="int64" description="Segment number, starting at 0; -1 while the file is unused"/>
             <type name="segmentLength" primitiveType="int64" description="File length in bytes"/>
@@ -252,8 +251,8 @@
             <type name="openId" primitiveType="int32" description="Random id generated each time the journal is opened, so that sectors from different runs cannot form a valid batch"/>
         </composite>
         <composite name="journalBatchTrailer" description="Payload of a BATCH_TRAILER record">
-            <type name="frameCrc" primitiveType="uint32" description="CRC32C of the segment's salt, frameLength and the data selected by coverage"/>
-            <type name="coverage" primitiveType="uint32" description="0: all frame bytes before the trailer (format version 1). 1: the CRCs of the batch header and records, in order"/>
+            <type name="frameCrc" primitiveType="uint32" description="CRC32C of the segment's salt, frameLength and the CRCs of the batch header and records, in order"/>
+            <type name="reserved" primitiveType="uint32" description="Zero"/>
         </composite>
         <composite name="journalHardState" description="Payload of a HARD_STATE record">
             <type name="votedFor" primitiveType="int32" description="Node voted for in the term, or -1"/>
@@ -283,7 +282,7 @@
         <field name="correlationId" id="1" type="int64" description="Echoed in SessionEvent"/>
         <field name="clientId" id="2" type="int64" description="Unique id chosen by the client and kept across reconnects"/>
         <field name="protocolVersion" id="3" type="int32" description="Client's schema version"/>
-        <field name="isShared" id="7" type="BooleanType" sinceVersion="5" description="Asks for a session without rights, on which each request has its own API key"/>
+        <field name="isShared" id="7" type="BooleanType" description="Asks for a session without rights, on which each request has its own API key"/>
         <data name="credentials" id="6" type="varDataEncoding" description="API key; empty if there is none"/>
     </sbe:message>
     <sbe:message name="SessionEvent" id="2" description="Reports a session state change and the cluster's members">
@@ -295,11 +294,11 @@
         <field name="leaderNodeId" id="6" type="int32" description="Last known leader, or -1"/>
         <field name="leaderTerm" id="7" type="int64" description="Leader's term"/>
         <field name="maxMessageLength" id="8" type="int32" description="Maximum request size in bytes"/>
-        <field name="maxBatchPoints" id="9" type="int32" description="Maximum points per message. From feature version 3, an upsert or delete that must be atomic may have more"/>
-        <field name="commitIndex" id="14" type="int64" sinceVersion="2" description="Node's commit index; the client's initial knownIndex"/>
-        <field name="groupId" id="15" type="int32" sinceVersion="3" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
-        <field name="isShared" id="16" type="BooleanType" sinceVersion="5" description="Whether the session is shared; otherwise it has the rights of the key that opened it"/>
-        <field name="featureVersion" id="17" type="int32" sinceVersion="5" description="Feature version that the group has activated; 0 if the session was rejected"/>
+        <field name="maxBatchPoints" id="9" type="int32" description="Maximum points per message. An upsert or delete that must be atomic may have more"/>
+        <field name="commitIndex" id="14" type="int64" description="Node's commit index; the client's initial knownIndex"/>
+        <field name="groupId" id="15" type="int32" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
+        <field name="isShared" id="16" type="BooleanType" description="Whether the session is shared; otherwise it has the rights of the key that opened it"/>
+        <field name="featureVersion" id="17" type="int32" description="Feature version that the group has activated; 0 if the session was rejected"/>
         <group name="members" id="10" dimensionType="groupSizeEncoding" description="Cluster members">
             <field name="nodeId" id="11" type="int32" description="Node id"/>
             <data name="ingressEndpoint" id="12" type="varStringEncoding" description="host:port for clients"/>
@@ -312,11 +311,11 @@
     <sbe:message name="SessionClose" id="4" description="Closes a session">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
     </sbe:message>
-    <sbe:message name="SessionCancel" id="10" sinceVersion="4" description="Stops a read that the client no longer needs; an unfinished read fails with BACK_PRESSURE">
+    <sbe:message name="SessionCancel" id="10" description="Stops a read that the client no longer needs; an unfinished read fails with BACK_PRESSURE">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Correlation id of the read"/>
     </sbe:message>
-    <sbe:message name="SessionCredentials" id="490" sinceVersion="5" description="Gives the API key of the next request or SessionCancel on a shared session">
+    <sbe:message name="SessionCredentials" id="490" description="Gives the API key of the next request or SessionCancel on a shared session">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Correlation id of the request"/>
         <data name="credentials" id="3" type="varDataEncoding" description="API key"/>
@@ -337,7 +336,7 @@
         <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
         <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
         <field name="mustBeNew" id="6" type="BooleanType" description="Whether to fail even if a matching collection exists"/>
-        <field name="knownIndex" id="10" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
+        <field name="knownIndex" id="10" type="int64" description="Highest log index seen before the first attempt"/>
         <data name="name" id="9" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
         <data name="schema" id="11" type="varStringEncoding" description="JSON body that creates a collection in the Qdrant REST API"/>
     </sbe:message>
@@ -348,7 +347,7 @@
         <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
         <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
         <field name="collectionId" id="6" type="int32" description="Collection id"/>
-        <field name="knownIndex" id="7" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
+        <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
     </sbe:message>
     <sbe:message name="Upsert" id="22" description="Inserts or replaces a batch of points atomically">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -359,13 +358,13 @@
         <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
         <field name="collectionId" id="7" type="int32" description="Collection id"/>
         <field name="dimension" id="8" type="int32" description="Vector dimension"/>
-        <field name="knownIndex" id="14" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
-        <field name="groupId" id="16" type="int32" sinceVersion="3" description="Target group; null = owner of the first point"/>
-        <field name="isBulk" id="17" type="BooleanType" sinceVersion="4" description="Whether the write is exempt from indexing back-pressure"/>
+        <field name="knownIndex" id="14" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="groupId" id="16" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="isBulk" id="17" type="BooleanType" description="Whether the write is exempt from indexing back-pressure"/>
         <group name="points" id="9" dimensionType="groupSizeEncoding" description="Points, in the same order as vectors">
             <field name="id" id="10" type="pointId" description="Point id"/>
             <field name="payloadLength" id="11" type="int32" description="Payload length in bytes; 0 if none"/>
-            <field name="expectedVersion" id="15" type="int64" sinceVersion="2" description="Required version; -1 = must not exist; null = any"/>
+            <field name="expectedVersion" id="15" type="int64" description="Required version; -1 = must not exist; null = any"/>
         </group>
         <data name="vectors" id="12" type="varDataEncoding" description="dimension float32 values per point"/>
         <data name="payloads" id="13" type="varDataEncoding" description="Concatenated payloads"/>
@@ -378,11 +377,11 @@
         <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
         <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
         <field name="collectionId" id="7" type="int32" description="Collection id"/>
-        <field name="knownIndex" id="10" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
-        <field name="groupId" id="12" type="int32" sinceVersion="3" description="Target group; null = owner of the first point"/>
+        <field name="knownIndex" id="10" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="groupId" id="12" type="int32" description="Target group; null = owner of the first point"/>
         <group name="points" id="8" dimensionType="groupSizeEncoding" description="Points to delete">
             <field name="id" id="9" type="pointId" description="Point id"/>
-            <field name="expectedVersion" id="11" type="int64" sinceVersion="2" description="Required version; -1 = must not exist; null = any"/>
+            <field name="expectedVersion" id="11" type="int64" description="Required version; -1 = must not exist; null = any"/>
         </group>
     </sbe:message>
     <sbe:message name="Get" id="24" description="Reads points by id">
@@ -392,8 +391,8 @@
         <field name="collectionId" id="4" type="int32" description="Collection id"/>
         <field name="consistency" id="5" type="Consistency" description="Consistency level"/>
         <field name="withVectors" id="6" type="BooleanType" description="Whether to return vectors and payloads"/>
-        <field name="groupId" id="9" type="int32" sinceVersion="3" description="Target group; null = owner of the first point"/>
-        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="groupId" id="9" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <group name="points" id="7" dimensionType="groupSizeEncoding" description="Points to read">
             <field name="id" id="8" type="pointId" description="Point id"/>
         </group>
@@ -405,11 +404,11 @@
         <field name="collectionId" id="4" type="int32" description="Collection id"/>
         <field name="k" id="5" type="int32" description="Maximum number of results, at least 1"/>
         <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
-        <field name="groupId" id="8" type="int32" sinceVersion="3" description="Target group; may be null if there is one data group"/>
-        <field name="exact" id="13" type="BooleanType" sinceVersion="3" description="Whether to scan all points instead of using the graph"/>
-        <field name="ef" id="10" type="int32" sinceVersion="3" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
-        <field name="scoreLimit" id="11" type="float" sinceVersion="3" description="Minimum similarity or maximum distance; NaN = no limit"/>
-        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="groupId" id="8" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="exact" id="13" type="BooleanType" description="Whether to scan all points instead of using the graph"/>
+        <field name="ef" id="10" type="int32" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
+        <field name="scoreLimit" id="11" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
+        <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
     </sbe:message>
     <sbe:message name="ListCollections" id="26" description="Lists the collections">
@@ -417,27 +416,27 @@
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
         <field name="consistency" id="4" type="Consistency" description="Consistency level"/>
-        <field name="groupId" id="5" type="int32" sinceVersion="3" description="Target group; null = the metadata group, which stores no points"/>
-        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
-        <data name="name" id="6" type="varStringEncoding" sinceVersion="4" description="Name or alias of the one collection to list; empty = all; ignored by data groups"/>
+        <field name="groupId" id="5" type="int32" description="Target group; null = the metadata group, which stores no points"/>
+        <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <data name="name" id="6" type="varStringEncoding" description="Name or alias of the one collection to list; empty = all; ignored by data groups"/>
     </sbe:message>
     <sbe:message name="Status" id="27" description="Reads the local status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="groupId" id="3" type="int32" sinceVersion="3" description="Target group; null = the metadata group"/>
+        <field name="groupId" id="3" type="int32" description="Target group; null = the metadata group"/>
     </sbe:message>
     <sbe:message name="RouteQuery" id="28" description="Requests the shard table if it is newer than the client's">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="knownEpoch" id="3" type="int64" description="Epoch of the client's table, or -1"/>
-        <field name="acceptsDelta" id="4" type="BooleanType" sinceVersion="3" description="Whether the reply may contain only the changes since knownEpoch"/>
+        <field name="acceptsDelta" id="4" type="BooleanType" description="Whether the reply may contain only the changes since knownEpoch"/>
     </sbe:message>
-    <sbe:message name="TimeAdvance" id="29" sinceVersion="2" description="Log command: advances the replicated clock and expires idle clients">
+    <sbe:message name="TimeAdvance" id="29" description="Log command: advances the replicated clock and expires idle clients">
         <field name="elapsedMs" id="1" type="int64" description="Time on the leader's monotonic clock since its previous TimeAdvance"/>
         <field name="expiryMs" id="2" type="int64" description="Replicated time without writes after which a client's deduplication state expires"/>
     </sbe:message>
 
-    <sbe:message name="ChangeNode" id="75" sinceVersion="3" description="Admin request: adds or removes a node; idempotent">
+    <sbe:message name="ChangeNode" id="75" description="Admin request: adds or removes a node; idempotent">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -448,20 +447,20 @@
         <field name="isForced" id="9" type="BooleanType" description="Remove the node even if it hosts replicas, instead of failing with NODE_NOT_EMPTY"/>
         <data name="endpoint" id="8" type="varStringEncoding" description="host:port of the node to add; empty to remove the node"/>
     </sbe:message>
-    <sbe:message name="BootstrapCluster" id="71" sinceVersion="3" description="Metadata log command: records the cluster's bootstrap parameters">
+    <sbe:message name="BootstrapCluster" id="71" description="Metadata log command: records the cluster's bootstrap parameters">
         <field name="shardCount" id="1" type="int32" description="Number of shards, a power of two; immutable"/>
         <field name="groupCount" id="2" type="int32" description="Number of data groups; their ids start at 1"/>
         <field name="hashVersion" id="3" type="int32" description="Version of the shard hash function"/>
         <field name="ownersHash" id="4" type="int32" description="Hash of the initial assignment of shards to groups"/>
     </sbe:message>
-    <sbe:message name="ActivateFeatureVersion" id="380" sinceVersion="4" description="Log command: raises the group's feature version; the metadata group ignores it unless every member supports that version">
+    <sbe:message name="ActivateFeatureVersion" id="380" description="Log command: raises the group's feature version; the metadata group ignores it unless every member supports that version">
         <field name="featureVersion" id="1" type="int32" description="Feature version of subsequent entries"/>
     </sbe:message>
-    <sbe:message name="SetLimits" id="73" sinceVersion="3" description="Log command: sets the limits for subsequent entries">
+    <sbe:message name="SetLimits" id="73" description="Log command: sets the limits for subsequent entries">
         <field name="maxClients" id="1" type="int32" description="Maximum clients in the deduplication table; initially 4,096"/>
         <field name="maxCollections" id="2" type="int32" description="Maximum number of collections; initially 65534"/>
     </sbe:message>
-    <sbe:message name="SetCatalog" id="72" sinceVersion="3" description="Data log command: copies the collection catalog from the metadata group">
+    <sbe:message name="SetCatalog" id="72" description="Data log command: copies the collection catalog from the metadata group">
         <field name="revision" id="1" type="int64" description="Metadata log index of the last catalog change; older revisions are ignored"/>
         <field name="nextCollectionId" id="2" type="int32" description="Next unassigned collection id"/>
         <group name="changed" id="3" dimensionType="groupSizeEncoding" description="Collections that changed after a revision that the group has applied">
@@ -473,7 +472,7 @@
     </sbe:message>
 
     <!-- Replies -->
-    <sbe:message name="Update" id="230" sinceVersion="4" description="Applies a list of write operations to some shards, in order and atomically">
+    <sbe:message name="Update" id="230" description="Applies a list of write operations to some shards, in order and atomically">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -491,7 +490,7 @@
         <data name="operations" id="14" type="varDataEncoding" description="CBOR array of operations"/>
     </sbe:message>
 
-    <sbe:message name="UpdateReply" id="231" sinceVersion="4" description="Confirms that an Update is committed and applied">
+    <sbe:message name="UpdateReply" id="231" description="Confirms that an Update is committed and applied">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="groupId" id="3" type="int32" description="Group that committed the write"/>
@@ -517,8 +516,8 @@
         <field name="retryAfterMs" id="4" type="int32" description="Delay before retrying; -1 if not retryable"/>
         <field name="leaderNodeId" id="5" type="int32" description="NOT_LEADER: the leader, or -1 if unknown"/>
         <field name="tableEpoch" id="6" type="int64" description="NOT_OWNER: epoch of the newer shard table"/>
-        <field name="point" id="8" type="int32" sinceVersion="2" description="VERSION_MISMATCH: zero-based index of the first mismatching point; otherwise -1"/>
-        <field name="currentVersion" id="9" type="int64" sinceVersion="2" description="VERSION_MISMATCH: that point's version, or -1 if missing; otherwise null"/>
+        <field name="point" id="8" type="int32" description="VERSION_MISMATCH: zero-based index of the first mismatching point; otherwise -1"/>
+        <field name="currentVersion" id="9" type="int64" description="VERSION_MISMATCH: that point's version, or -1 if missing; otherwise null"/>
         <data name="text" id="7" type="varStringEncoding" description="Human-readable details"/>
     </sbe:message>
     <sbe:message name="GetReply" id="42" description="Returns points for Get, in request order">
@@ -543,15 +542,15 @@
         <field name="tableEpoch" id="5" type="int64" description="Epoch of the shard table used"/>
         <field name="shardCount" id="6" type="int32" description="Number of shards covered"/>
         <field name="scanned" id="7" type="int64" description="Number of points compared"/>
-        <field name="shardsHash" id="12" type="int64" sinceVersion="3" description="Order-independent hash of the shards covered"/>
-        <field name="exact" id="14" type="BooleanType" sinceVersion="3" description="Whether the results are exact"/>
-        <field name="ef" id="13" type="int32" sinceVersion="3" description="Candidate list size; 0 if the graph was not used"/>
+        <field name="shardsHash" id="12" type="int64" description="Order-independent hash of the shards covered"/>
+        <field name="exact" id="14" type="BooleanType" description="Whether the results are exact"/>
+        <field name="ef" id="13" type="int32" description="Candidate list size; 0 if the graph was not used"/>
         <group name="hits" id="8" dimensionType="groupSizeEncoding" description="Up to k results, nearest first">
             <field name="id" id="9" type="pointId" description="Point id"/>
             <field name="score" id="10" type="float" description="Similarity or distance, depending on the metric"/>
             <field name="version" id="11" type="int64" description="Log index of the point's last write"/>
         </group>
-        <data name="sealedShards" id="15" type="varDataEncoding" sinceVersion="3" description="Covered shards that are sealed for migration, 2 bytes each"/>
+        <data name="sealedShards" id="15" type="varDataEncoding" description="Covered shards that are sealed for migration, 2 bytes each"/>
     </sbe:message>
     <sbe:message name="CollectionsReply" id="44" description="Returns the results of ListCollections">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -567,7 +566,7 @@
             <field name="unindexedPayloads" id="8" type="int64" description="Rows not yet in the payload indexes"/>
             <data name="definition" id="11" type="varStringEncoding" description="JSON definition; empty from a data group"/>
         </group>
-        <data name="automaticIndexes" id="14" type="varStringEncoding" sinceVersion="5" description="JSON object with the paths of the automatic payload indexes by collection id; empty if there are none"/>
+        <data name="automaticIndexes" id="14" type="varStringEncoding" description="JSON object with the paths of the automatic payload indexes by collection id; empty if there are none"/>
     </sbe:message>
     <sbe:message name="StatusReply" id="45" description="Returns the status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -583,16 +582,16 @@
         <field name="stateHash" id="11" type="int64" description="Hash of the applied state; equal on replicas with the same appliedIndex"/>
         <field name="points" id="12" type="int64" description="Number of live points in all collections"/>
         <field name="processId" id="13" type="int64" description="Node's process id"/>
-        <field name="isParticipating" id="17" type="BooleanType" sinceVersion="4" description="False if the replica's storage is new, rolled back or under repair, so that it has no vote"/>
-        <field name="desiredReplicas" id="19" type="int32" sinceVersion="4" description="Number of voters that the placement assigns to a data group, or 0"/>
-        <field name="activeFeatureVersion" id="20" type="int32" sinceVersion="4" description="Feature version that the replica has activated"/>
-        <field name="supportedFeatureVersion" id="21" type="int32" sinceVersion="4" description="Highest feature version that the node supports"/>
-        <field name="clusterUid" id="40" type="int64" sinceVersion="5" description="Random identifier of the cluster, or 0 before feature version 3"/>
+        <field name="isParticipating" id="17" type="BooleanType" description="False if the replica's storage is new, rolled back or under repair, so that it has no vote"/>
+        <field name="desiredReplicas" id="19" type="int32" description="Number of voters that the placement assigns to a data group, or 0"/>
+        <field name="activeFeatureVersion" id="20" type="int32" description="Feature version that the replica has activated"/>
+        <field name="supportedFeatureVersion" id="21" type="int32" description="Highest feature version that the node supports"/>
+        <field name="clusterUid" id="40" type="int64" description="Random identifier of the cluster, or 0 until it has been assigned"/>
         <data name="syncPolicy" id="14" type="varStringEncoding" description="Name of the journal sync policy"/>
         <data name="dataDirectory" id="15" type="varStringEncoding" description="Path of the data directory"/>
         <data name="version" id="16" type="varStringEncoding" description="Grape version"/>
-        <data name="corruption" id="18" type="varStringEncoding" sinceVersion="4" description="Why the replica is quarantined; empty if it is not"/>
-        <data name="problems" id="22" type="varDataEncoding" sinceVersion="5" description="In the metadata group's status, the health problems that the node observes in any group; see ProblemCodec"/>
+        <data name="corruption" id="18" type="varStringEncoding" description="Why the replica is quarantined; empty if it is not"/>
+        <data name="problems" id="22" type="varDataEncoding" description="In the metadata group's status, the health problems that the node observes in any group; see ProblemCodec"/>
     </sbe:message>
     <sbe:message name="RouteReply" id="46" description="Returns the shard table and each group's leader">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -600,17 +599,17 @@
         <field name="epoch" id="3" type="int64" description="Table epoch; the table is omitted unless newer than knownEpoch"/>
         <field name="hashVersion" id="4" type="int32" description="Version of the shard hash function"/>
         <field name="shardCount" id="5" type="int32" description="Number of shards, a power of two"/>
-        <field name="baseEpoch" id="13" type="int64" sinceVersion="3" description="Epoch that changes applies to; -1 if the reply is not a delta"/>
+        <field name="baseEpoch" id="13" type="int64" description="Epoch that changes applies to; -1 if the reply is not a delta"/>
         <group name="groups" id="6" dimensionType="groupSizeEncoding" description="Raft groups">
             <field name="groupId" id="7" type="int32" description="Raft group id"/>
             <field name="leaderNodeId" id="8" type="int32" description="Leader, or -1"/>
-            <field name="leaderTerm" id="12" type="int64" sinceVersion="3" description="Leader's term"/>
-            <field name="commitIndex" id="13" type="int64" sinceVersion="3" description="Node's commit index; 0 if it hosts no replica"/>
+            <field name="leaderTerm" id="12" type="int64" description="Leader's term"/>
+            <field name="commitIndex" id="13" type="int64" description="Node's commit index; 0 if it hosts no replica"/>
             <data name="members" id="10" type="varDataEncoding" description="Node id of each replica, as int32"/>
         </group>
         <data name="shardToGroup" id="9" type="varDataEncoding" description="Owner of each shard, as int16"/>
         <data name="shardEpochs" id="11" type="varDataEncoding" description="Epoch of each shard, as int64; incremented when its owner changes"/>
-        <data name="changes" id="14" type="varDataEncoding" sinceVersion="3" description="Per shard changed since baseEpoch: int32 shard, int16 owner, int64 epoch"/>
+        <data name="changes" id="14" type="varDataEncoding" description="Per shard changed since baseEpoch: int32 shard, int16 owner, int64 epoch"/>
     </sbe:message>
 
     <!-- Raft; see Ongaro and Ousterhout (2014) and Ongaro's dissertation -->
@@ -623,7 +622,7 @@
         <field name="lastLogTerm" id="6" type="int64" description="Term of the candidate's last entry"/>
         <field name="preVote" id="7" type="BooleanType" description="Whether this is a pre-vote, which changes no state"/>
         <field name="leadershipTransfer" id="8" type="BooleanType" description="Whether the leader requested this election, which overrides leader stickiness"/>
-        <field name="storageId" id="9" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="9" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
     <sbe:message name="VoteReply" id="61" description="Raft: reply to VoteRequest">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
@@ -632,7 +631,7 @@
         <field name="term" id="4" type="int64" description="Voter's term, or the requested term if a pre-vote is granted"/>
         <field name="granted" id="5" type="BooleanType" description="Whether the vote is granted; a real vote is persisted first"/>
         <field name="preVote" id="6" type="BooleanType" description="Copied from the request"/>
-        <field name="storageId" id="7" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="7" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
     <sbe:message name="AppendEntries" id="62" description="Raft: replicates entries; a probe or heartbeat if empty">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
@@ -644,7 +643,7 @@
         <field name="leaderCommit" id="7" type="int64" description="Leader's commit index"/>
         <field name="requestId" id="8" type="int64" description="Incremented for each append to this peer in this term"/>
         <field name="readId" id="9" type="int64" description="ReadIndex confirmation round; echoed in the reply"/>
-        <field name="storageId" id="15" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="15" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
         <group name="entries" id="10" dimensionType="groupSizeEncoding" description="Consecutive entries starting at prevLogIndex + 1">
             <field name="term" id="11" type="int64" description="Term of the entry"/>
             <field name="entryType" id="12" type="EntryType" description="Entry type"/>
@@ -663,20 +662,20 @@
         <field name="readId" id="8" type="int64" description="Copied from the request"/>
         <field name="hintTerm" id="9" type="int64" description="On conflict: term of the follower's entry at prevLogIndex, or -1"/>
         <field name="hintIndex" id="10" type="int64" description="On conflict: first index of that term, or last index + 1"/>
-        <field name="storageId" id="11" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
-        <field name="mayHaveLostEntries" id="12" type="int32" sinceVersion="2" description="1 if the follower may have lost acknowledged entries because it is under repair or uses a relaxed sync policy"/>
-        <field name="isBehind" id="13" type="int32" sinceVersion="3" description="1 if the follower's state machine is lagging or has just started, so that clients would wait if it became leader"/>
-        <field name="promiseNs" id="14" type="int64" sinceVersion="4" description="Time after leader contact during which the follower votes for no other node, even across a restart; 0 if none. Leader leases depend on it"/>
-        <field name="isUnderRepair" id="15" type="int32" sinceVersion="4" description="1 if the follower cannot vote until it has recovered a log that was corrupt or discarded"/>
+        <field name="storageId" id="11" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="mayHaveLostEntries" id="12" type="int32" description="1 if the follower may have lost acknowledged entries because it is under repair or uses a relaxed sync policy"/>
+        <field name="isBehind" id="13" type="int32" description="1 if the follower's state machine is lagging or has just started, so that clients would wait if it became leader"/>
+        <field name="promiseNs" id="14" type="int64" description="Time after leader contact during which the follower votes for no other node, even across a restart; 0 if none. Leader leases depend on it"/>
+        <field name="isUnderRepair" id="15" type="int32" description="1 if the follower cannot vote until it has recovered a log that was corrupt or discarded"/>
     </sbe:message>
     <sbe:message name="TimeoutNow" id="64" description="Raft: transfers leadership by making an up-to-date voter start an election">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
         <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
         <field name="term" id="4" type="int64" description="Leader's term"/>
-        <field name="storageId" id="5" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="5" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
-    <sbe:message name="ReadIndexRequest" id="520" sinceVersion="5" description="Raft: asks the leader which index a follower must apply before it serves its pending linearizable reads; needs feature version 3">
+    <sbe:message name="ReadIndexRequest" id="520" description="Raft: asks the leader which index a follower must apply before it serves its pending linearizable reads">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Follower"/>
         <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
@@ -685,7 +684,7 @@
         <field name="term" id="6" type="int64" description="Follower's term"/>
         <field name="commitIndex" id="7" type="int64" description="Follower's commit index; the leader sends a later one without delay"/>
     </sbe:message>
-    <sbe:message name="ReadIndexResponse" id="521" sinceVersion="5" description="Raft: answers a ReadIndexRequest once leadership is confirmed">
+    <sbe:message name="ReadIndexResponse" id="521" description="Raft: answers a ReadIndexRequest once leadership is confirmed">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
         <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
@@ -704,7 +703,7 @@
         <field name="snapshotTerm" id="8" type="int64" description="Term at snapshotIndex"/>
         <field name="totalLength" id="9" type="int64" description="Snapshot length in bytes"/>
         <field name="chunkOffset" id="10" type="int64" description="Offset of this chunk in the snapshot"/>
-        <field name="storageId" id="13" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="13" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
         <data name="configuration" id="11" type="varDataEncoding" description="Membership at snapshotIndex: a GroupConfiguration, including its header"/>
         <data name="chunk" id="12" type="varDataEncoding" description="Snapshot bytes; empty to query the follower's progress"/>
     </sbe:message>
@@ -718,9 +717,9 @@
         <field name="snapshotIndex" id="7" type="int64" description="Copied from the request"/>
         <field name="nextOffset" id="8" type="int64" description="Offset of the next expected chunk"/>
         <field name="installed" id="9" type="BooleanType" description="Whether the snapshot, or newer state, is durable on the follower"/>
-        <field name="storageId" id="10" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="10" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
-    <sbe:message name="IdentityExchange" id="69" sinceVersion="2" description="Raft: announces a node's storage id and incarnation, or returns a verdict on them">
+    <sbe:message name="IdentityExchange" id="69" description="Raft: announces a node's storage id and incarnation, or returns a verdict on them">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Sender"/>
         <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
@@ -729,7 +728,7 @@
         <field name="subjectStorageId" id="6" type="int64" description="Storage id that was checked; 0 for REQUEST"/>
         <field name="subjectIncarnation" id="7" type="int64" description="Incarnation that was checked; 0 for REQUEST"/>
     </sbe:message>
-    <sbe:message name="NodeHeartbeat" id="67" sinceVersion="2" description="Raft: batches the heartbeats of all groups for one peer; signals liveness if empty">
+    <sbe:message name="NodeHeartbeat" id="67" description="Raft: batches the heartbeats of all groups for one peer; signals liveness if empty">
         <field name="sourceNodeId" id="1" type="int32" description="Leader of the listed groups"/>
         <field name="incarnation" id="2" type="int64" description="Sender's incarnation"/>
         <field name="storageId" id="11" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
@@ -743,7 +742,7 @@
             <field name="state" id="10" type="HeartbeatState" description="AWAKE, or HIBERNATING to request hibernation at index"/>
         </group>
     </sbe:message>
-    <sbe:message name="NodeHeartbeatReply" id="68" sinceVersion="2" description="Raft: reply to NodeHeartbeat; acknowledges no entries">
+    <sbe:message name="NodeHeartbeatReply" id="68" description="Raft: reply to NodeHeartbeat; acknowledges no entries">
         <field name="sourceNodeId" id="1" type="int32" description="Follower in the listed groups"/>
         <field name="incarnation" id="2" type="int64" description="Sender's incarnation"/>
         <field name="storageId" id="9" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
@@ -758,27 +757,27 @@
     <sbe:message name="GroupConfiguration" id="70" description="Raft: group membership in a CONFIGURATION entry; effective once appended">
         <group name="voters" id="1" dimensionType="groupSizeEncoding" description="Voters; during joint consensus, the new voters">
             <field name="nodeId" id="2" type="int32" description="Node id"/>
-            <field name="storageId" id="7" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
+            <field name="storageId" id="7" type="int64" description="Member's storage id; 0 until the leader has received it"/>
         </group>
         <group name="outgoing" id="3" dimensionType="groupSizeEncoding" description="Old voters during joint consensus; otherwise empty">
             <field name="nodeId" id="4" type="int32" description="Node id"/>
-            <field name="storageId" id="8" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
+            <field name="storageId" id="8" type="int64" description="Member's storage id; 0 until the leader has received it"/>
         </group>
         <group name="learners" id="5" dimensionType="groupSizeEncoding" description="Members that receive the log but do not vote">
             <field name="nodeId" id="6" type="int32" description="Node id"/>
-            <field name="storageId" id="9" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
+            <field name="storageId" id="9" type="int64" description="Member's storage id; 0 until the leader has received it"/>
         </group>
     </sbe:message>
 
     <!-- Shard migration, rebalancing and consistency checks -->
-    <sbe:message name="MigrationCommand" id="90" sinceVersion="3" description="Metadata log command: advances a shard migration; ignored if stale">
+    <sbe:message name="MigrationCommand" id="90" description="Metadata log command: advances a shard migration; ignored if stale">
         <field name="action" id="1" type="MigrationAction" description="Migration step"/>
         <field name="shard" id="2" type="int32" description="Shard to migrate"/>
         <field name="migrationId" id="3" type="int64" description="Per-shard migration number, starting at 1"/>
         <field name="source" id="4" type="int32" description="START: source group"/>
         <field name="destination" id="5" type="int32" description="START: destination group"/>
     </sbe:message>
-    <sbe:message name="GroupMigrationCommand" id="91" sinceVersion="3" description="Data log command: applies a migration step in the source or destination group">
+    <sbe:message name="GroupMigrationCommand" id="91" description="Data log command: applies a migration step in the source or destination group">
         <field name="action" id="1" type="GroupMigrationAction" description="Migration step"/>
         <field name="shard" id="2" type="int32" description="Shard to migrate"/>
         <field name="migrationId" id="3" type="int64" description="Migration number assigned by the metadata group"/>
@@ -789,7 +788,7 @@
         <field name="digestHigh" id="8" type="int64" description="VERIFY: upper 64 bits of the order-independent row digest"/>
         <field name="digestLow" id="9" type="int64" description="VERIFY: lower 64 bits of the digest"/>
     </sbe:message>
-    <sbe:message name="ImportChunk" id="92" sinceVersion="3" description="Data log command: imports rows of a migrating shard; also sent from the source leader to the destination leader">
+    <sbe:message name="ImportChunk" id="92" description="Data log command: imports rows of a migrating shard; also sent from the source leader to the destination leader">
         <field name="shard" id="1" type="int32" description="Shard to migrate"/>
         <field name="migrationId" id="2" type="int64" description="Migration number assigned by the metadata group"/>
         <field name="from" id="3" type="int64" description="Source log index up to which the destination must already be complete"/>
@@ -801,7 +800,7 @@
         <field name="isEnd" id="9" type="BooleanType" description="Whether this chunk ends the round"/>
         <data name="rowBytes" id="10" type="varDataEncoding" description="Rows, deletions and deduplication windows; see docs/design/sharding.md"/>
     </sbe:message>
-    <sbe:message name="ExpirePoints" id="570" sinceVersion="5" description="Data log command: deletes those of the listed points that are still expired; needs feature version 3">
+    <sbe:message name="ExpirePoints" id="570" description="Data log command: deletes those of the listed points that are still expired">
         <field name="collectionId" id="1" type="int32" description="Collection id"/>
         <field name="collectionVersion" id="2" type="int64" description="Version that the collection's schema must still have"/>
         <field name="nowMs" id="3" type="int64" description="The leader's wall clock, since the epoch"/>
@@ -814,7 +813,7 @@
         <data name="identities" id="9" type="varDataEncoding" description="Id and shard key of each point, for the change feed; see KeyedId"/>
     </sbe:message>
 
-    <sbe:message name="PurgeRows" id="530" sinceVersion="5" description="Data log command: deletes hidden rows that a migration left behind; ignored if stale">
+    <sbe:message name="PurgeRows" id="530" description="Data log command: deletes hidden rows that a migration left behind; ignored if stale">
         <field name="shard" id="1" type="int32" description="Shard that was dropped, or whose import was aborted"/>
         <field name="migrationId" id="2" type="int64" description="Migration number assigned by the metadata group"/>
         <field name="collectionId" id="3" type="int32" description="Collection of the rows"/>
@@ -823,7 +822,7 @@
             <field name="idLow" id="6" type="int64" description="Lower 64 bits of the stored id"/>
         </group>
     </sbe:message>
-    <sbe:message name="MigrationReport" id="200" sinceVersion="3" description="Peer message: reports a group's migration state to a node that does not host the group">
+    <sbe:message name="MigrationReport" id="200" description="Peer message: reports a group's migration state to a node that does not host the group">
         <field name="sourceNodeId" id="1" type="int32" description="Group's leader"/>
         <field name="groupId" id="2" type="int32" description="Source or destination group"/>
         <field name="shard" id="3" type="int32" description="Shard to migrate"/>
@@ -833,7 +832,7 @@
         <field name="catalogRevision" id="7" type="int64" description="Group's catalog revision"/>
         <data name="view" id="8" type="varDataEncoding" description="Encoded ownership state, digest, copy rounds and cursor of the shard"/>
     </sbe:message>
-    <sbe:message name="ShardLoads" id="201" sinceVersion="3" description="Peer message: reports changed shard loads to the metadata leader; repeated within 30 seconds">
+    <sbe:message name="ShardLoads" id="201" description="Peer message: reports changed shard loads to the metadata leader; repeated within 30 seconds">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <group name="shards" id="2" dimensionType="groupSizeEncoding" description="Up to 64 shards">
             <field name="shard" id="3" type="int32" description="Shard number"/>
@@ -851,37 +850,37 @@
             <field name="storedBytes" id="15" type="int64" description="Size of vectors and payloads at the last consistency check"/>
         </group>
     </sbe:message>
-    <sbe:message name="ReplicaHealth" id="210" sinceVersion="4" description="Peer message: repeated while a replica is quarantined or its digest is disputed">
+    <sbe:message name="ReplicaHealth" id="210" description="Peer message: repeated while a replica is quarantined or its digest is disputed">
         <field name="markIndex" id="1" type="int64" description="Log index of the last completed consistency check, or 0"/>
         <field name="digest" id="2" type="int64" description="Combined digest of all shards at markIndex"/>
         <field name="sourceNodeId" id="3" type="int32" description="Sender"/>
         <field name="groupId" id="4" type="int32" description="Raft group id"/>
         <field name="isQuarantined" id="5" type="BooleanType" description="Whether the replica has found corruption"/>
     </sbe:message>
-    <sbe:message name="HealthReport" id="450" sinceVersion="5" description="Peer message: repeated while the sender observes health problems; needs feature version 3">
+    <sbe:message name="HealthReport" id="450" description="Peer message: repeated while the sender observes health problems">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <data name="problems" id="2" type="varDataEncoding" description="Replaces the sender's previous report; see ProblemCodec"/>
     </sbe:message>
-    <sbe:message name="AutomaticIndexReport" id="451" sinceVersion="5" description="Peer message: a leader's automatic payload indexes of a collection, or those that a follower's reads need; needs feature version 3">
+    <sbe:message name="AutomaticIndexReport" id="451" description="Peer message: a leader's automatic payload indexes of a collection, or those that a follower's reads need">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <field name="groupId" id="2" type="int32" description="Group that the sender leads"/>
         <field name="collectionId" id="3" type="int32" description="Collection id"/>
         <data name="fields" id="4" type="varDataEncoding" description="Paths and types; see FieldListCodec"/>
     </sbe:message>
-    <sbe:message name="NodeAddresses" id="202" sinceVersion="3" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
+    <sbe:message name="NodeAddresses" id="202" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <group name="nodes" id="2" dimensionType="groupSizeEncoding" description="All nodes known to the sender; empty if it needs the metadata leader's address">
             <field name="nodeId" id="3" type="int32" description="Node id"/>
             <data name="endpoint" id="4" type="varStringEncoding" description="Listen address, as host:port"/>
         </group>
     </sbe:message>
-    <sbe:message name="MoveShard" id="93" sinceVersion="3" description="Admin request: starts or aborts a shard migration">
+    <sbe:message name="MoveShard" id="93" description="Admin request: starts or aborts a shard migration">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="shard" id="3" type="int32" description="Shard to migrate"/>
         <field name="destination" id="4" type="int32" description="Destination group; -1 aborts the shard's migration"/>
     </sbe:message>
-    <sbe:message name="RebalanceCommand" id="165" sinceVersion="3" description="Metadata log command: starts, pauses, resumes or ends a rebalancing plan; ignored if stale">
+    <sbe:message name="RebalanceCommand" id="165" description="Metadata log command: starts, pauses, resumes or ends a rebalancing plan; ignored if stale">
         <field name="action" id="1" type="RebalanceAction" description="Rebalancing step"/>
         <field name="runId" id="2" type="int64" description="RUN: previous run id plus 1. END: current run id"/>
         <group name="moves" id="3" dimensionType="groupSizeEncoding" description="RUN: planned moves, in execution order">
@@ -893,12 +892,12 @@
             <field name="migrationId" id="9" type="int64" description="Migration number that the move will be assigned"/>
         </group>
     </sbe:message>
-    <sbe:message name="RebalanceRequest" id="166" sinceVersion="3" description="Admin request: queries or controls rebalancing">
+    <sbe:message name="RebalanceRequest" id="166" description="Admin request: queries or controls rebalancing">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="operation" id="3" type="RebalanceOperation" description="Requested operation"/>
     </sbe:message>
-    <sbe:message name="RebalanceReply" id="167" sinceVersion="3" description="Admin reply: a rebalancing plan and its progress">
+    <sbe:message name="RebalanceReply" id="167" description="Admin reply: a rebalancing plan and its progress">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="runId" id="3" type="int64" description="Id of the current or last run; 0 if there has been none"/>
@@ -918,12 +917,12 @@
             <field name="bytesDone" id="17" type="int64" description="Bytes copied to the destination"/>
         </group>
         <data name="text" id="18" type="varStringEncoding" description="PLAN and RUN: human-readable plan, with the imbalance before and after and its limit. Also describes oversized shards"/>
-        <data name="oversizedShards" id="19" type="varDataEncoding" sinceVersion="5" description="Bitmap of the shards that are too large or busy to balance"/>
+        <data name="oversizedShards" id="19" type="varDataEncoding" description="Bitmap of the shards that are too large or busy to balance"/>
     </sbe:message>
-    <sbe:message name="DigestMark" id="168" sinceVersion="3" description="Data log command: makes every replica compute shard digests at this index">
+    <sbe:message name="DigestMark" id="168" description="Data log command: makes every replica compute shard digests at this index">
         <field name="checkId" id="1" type="int64" description="Id for diagnostics only"/>
     </sbe:message>
-    <sbe:message name="DigestResult" id="169" sinceVersion="3" description="Data log command: publishes the leader's digests for replicas to compare">
+    <sbe:message name="DigestResult" id="169" description="Data log command: publishes the leader's digests for replicas to compare">
         <field name="markIndex" id="1" type="int64" description="Log index of the DigestMark"/>
         <group name="shards" id="2" dimensionType="groupSizeEncoding" description="Shards owned at markIndex; the list may span several entries">
             <field name="shard" id="3" type="int32" description="Shard number"/>
@@ -934,18 +933,18 @@
     </sbe:message>
 
     <!-- Additional requests and replies -->
-    <sbe:message name="Query" id="235" sinceVersion="3" description="Runs query stages on one read snapshot of a group">
+    <sbe:message name="Query" id="235" description="Runs query stages on one read snapshot of a group">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
         <field name="collectionId" id="4" type="int32" description="Collection id"/>
         <field name="groupId" id="5" type="int32" description="Target group; may be null if there is one data group"/>
         <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
-        <field name="timeoutMs" id="8" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="timeoutMs" id="8" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
         <data name="body" id="7" type="varDataEncoding" description="CBOR array of stages; see docs/design/queries.md"/>
     </sbe:message>
-    <sbe:message name="QueryReply" id="236" sinceVersion="3" description="Returns the results of Query">
+    <sbe:message name="QueryReply" id="236" description="Returns the results of Query">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="groupId" id="3" type="int32" description="Responding group"/>
@@ -955,7 +954,7 @@
         <data name="sealedShards" id="7" type="varDataEncoding" description="Covered shards that are sealed for migration, 2 bytes each; empty if a result contains counts"/>
         <data name="body" id="8" type="varDataEncoding" description="CBOR array with one result per stage"/>
     </sbe:message>
-    <sbe:message name="NamedUpsert" id="470" sinceVersion="5" description="An Upsert that checks the name of its collection">
+    <sbe:message name="NamedUpsert" id="470" description="An Upsert that checks the name of its collection">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -976,7 +975,7 @@
         <data name="vectors" id="12" type="varDataEncoding" description="dimension float32 values per point"/>
         <data name="payloads" id="13" type="varDataEncoding" description="Concatenated payloads"/>
     </sbe:message>
-    <sbe:message name="NamedDelete" id="471" sinceVersion="5" description="A Delete that checks the name of its collection">
+    <sbe:message name="NamedDelete" id="471" description="A Delete that checks the name of its collection">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -992,7 +991,7 @@
             <field name="expectedVersion" id="11" type="int64" description="Required version; -1 = must not exist; null = any"/>
         </group>
     </sbe:message>
-    <sbe:message name="NamedGet" id="472" sinceVersion="5" description="A Get that checks the name of its collection, and selects payloads separately">
+    <sbe:message name="NamedGet" id="472" description="A Get that checks the name of its collection, and selects payloads separately">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
@@ -1007,7 +1006,7 @@
             <field name="id" id="8" type="pointId" description="Point id"/>
         </group>
     </sbe:message>
-    <sbe:message name="NamedSearch" id="473" sinceVersion="5" description="A Search that checks the name of its collection, and can return payloads">
+    <sbe:message name="NamedSearch" id="473" description="A Search that checks the name of its collection, and can return payloads">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
@@ -1023,7 +1022,7 @@
         <field name="withPayload" id="31" type="BooleanType" description="Whether to return payloads"/>
         <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
     </sbe:message>
-    <sbe:message name="SearchHits" id="474" sinceVersion="5" description="The body of the QueryReply to NamedSearch">
+    <sbe:message name="SearchHits" id="474" description="The body of the QueryReply to NamedSearch">
         <field name="points" id="1" type="int64" description="Number of the collection's points in the group"/>
         <field name="scanned" id="2" type="int64" description="Number of points compared at full precision"/>
         <field name="visited" id="3" type="int64" description="Number of points considered"/>
@@ -1038,41 +1037,7 @@
         <data name="metric" id="11" type="varStringEncoding" description="Metric of the scores, such as COSINE"/>
         <data name="strategy" id="12" type="varStringEncoding" description="Access path, such as graph"/>
     </sbe:message>
-    <sbe:message name="SearchBatch" id="134" sinceVersion="3" description="Runs several searches at the same log position">
-        <field name="sessionId" id="1" type="int64" description="Session id"/>
-        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
-        <field name="collectionId" id="4" type="int32" description="Collection id"/>
-        <field name="groupId" id="5" type="int32" description="Target group; may be null if there is one data group"/>
-        <field name="k" id="6" type="int32" description="Maximum number of results, at least 1"/>
-        <field name="dimension" id="7" type="int32" description="Vector dimension"/>
-        <field name="consistency" id="8" type="Consistency" description="Consistency level"/>
-        <field name="exact" id="10" type="BooleanType" description="Whether to scan all points instead of using the graph"/>
-        <field name="ef" id="11" type="int32" description="Candidate list size; 0 = default"/>
-        <field name="scoreLimit" id="13" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
-        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
-        <data name="vectors" id="9" type="varDataEncoding" description="dimension float32 values per query"/>
-    </sbe:message>
-    <sbe:message name="SearchBatchReply" id="135" sinceVersion="3" description="Returns the results of SearchBatch">
-        <field name="sessionId" id="1" type="int64" description="Session id"/>
-        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
-        <field name="groupId" id="3" type="int32" description="Responding group"/>
-        <field name="index" id="4" type="int64" description="Log index that the read observed"/>
-        <field name="shardCount" id="14" type="int32" description="Number of shards covered"/>
-        <field name="shardsHash" id="15" type="int64" description="Order-independent hash of the shards covered"/>
-        <group name="queries" id="5" dimensionType="groupSizeEncoding" description="One element per query, in request order">
-            <field name="hitCount" id="6" type="int32" description="Number of hits for this query"/>
-            <field name="scanned" id="7" type="int64" description="Number of points compared"/>
-            <field name="exact" id="12" type="int32" description="1 if the results are exact, otherwise 0"/>
-            <field name="ef" id="13" type="int32" description="Candidate list size; 0 if the graph was not used"/>
-        </group>
-        <group name="hits" id="8" dimensionType="groupSizeEncoding" description="Results in query order, nearest first within each query">
-            <field name="id" id="9" type="pointId" description="Point id"/>
-            <field name="score" id="10" type="float" description="Similarity or distance, depending on the metric"/>
-            <field name="version" id="11" type="int64" description="Log index of the point's last write"/>
-        </group>
-    </sbe:message>
-    <sbe:message name="RenameCollection" id="136" sinceVersion="3" description="Renames a collection, keeping its id and points">
+    <sbe:message name="RenameCollection" id="136" description="Renames a collection, keeping its id and points">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -1083,7 +1048,7 @@
         <data name="name" id="8" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
     </sbe:message>
 
-    <sbe:message name="AlterCollection" id="220" sinceVersion="4" description="Changes the schema of a collection in one step">
+    <sbe:message name="AlterCollection" id="220" description="Changes the schema of a collection in one step">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -1094,7 +1059,7 @@
         <data name="changes" id="8" type="varStringEncoding" description="JSON array of changes; see CatalogCodec"/>
     </sbe:message>
 
-    <sbe:message name="ExportRows" id="360" sinceVersion="4" description="Reads a range of ids in their stored form, from one read snapshot">
+    <sbe:message name="ExportRows" id="360" description="Reads a range of ids in their stored form, from one read snapshot">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
@@ -1107,14 +1072,14 @@
         <field name="consistency" id="10" type="Consistency" description="Consistency level"/>
         <field name="withRows" id="11" type="BooleanType" description="Whether to return the rows as well as their count and digest"/>
     </sbe:message>
-    <sbe:message name="ChangePin" id="540" sinceVersion="5" description="Creates, renews or discards a backup's pin through a group's log; idempotent">
+    <sbe:message name="ChangePin" id="540" description="Creates, renews or discards a backup's pin through a group's log; idempotent">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="pinId" id="3" type="int64" description="Random number that identifies one attempt of a backup"/>
         <field name="groupId" id="4" type="int32" description="Target group; null = the metadata group"/>
         <field name="action" id="5" type="PinAction" description="The step"/>
     </sbe:message>
-    <sbe:message name="PinReply" id="541" sinceVersion="5" description="Describes the pin after a ChangePin; a missing pin is reported as COMPACTED">
+    <sbe:message name="PinReply" id="541" description="Describes the pin after a ChangePin; a missing pin is reported as COMPACTED">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="pinIndex" id="3" type="int64" description="Log index of the pinned state"/>
@@ -1122,7 +1087,7 @@
         <field name="isConfirmed" id="5" type="BooleanType" description="Whether the log has no change between the pin and either a RELEASE or this RENEW"/>
         <data name="shards" id="6" type="varDataEncoding" description="Bitmap of the readable shards at that index, lowest bit first"/>
     </sbe:message>
-    <sbe:message name="ExportPinnedRows" id="542" sinceVersion="5" description="An ExportRows that reads a pinned state">
+    <sbe:message name="ExportPinnedRows" id="542" description="An ExportRows that reads a pinned state">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
@@ -1138,13 +1103,13 @@
         <field name="pinIndex" id="13" type="int64" description="As in PinReply"/>
         <data name="omittedShards" id="14" type="varDataEncoding" description="Bitmap of the shards that are read from another group"/>
     </sbe:message>
-    <sbe:message name="ExportedRows" id="361" sinceVersion="4" description="The body of the QueryReply to ExportRows">
+    <sbe:message name="ExportedRows" id="361" description="The body of the QueryReply to ExportRows">
         <field name="next" id="1" type="pointId" description="First id in the range that did not fit; 0 = none"/>
         <field name="digest" id="2" type="int64" description="Sum of the digests of the rows"/>
         <field name="rowCount" id="3" type="int32" description="Number of rows"/>
         <data name="rows" id="4" type="varDataEncoding" description="Rows in id order; see docs/design/backup.md"/>
     </sbe:message>
-    <sbe:message name="ImportRows" id="362" sinceVersion="4" description="Inserts or replaces points in their stored form, atomically, and assigns new versions">
+    <sbe:message name="ImportRows" id="362" description="Inserts or replaces points in their stored form, atomically, and assigns new versions">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -1157,7 +1122,7 @@
         <field name="rowCount" id="10" type="int32" description="Number of rows"/>
         <data name="rows" id="11" type="varDataEncoding" description="Rows that the group owns; see docs/design/backup.md"/>
     </sbe:message>
-    <sbe:message name="CompactCollection" id="300" sinceVersion="4" description="Admin request: compacts a collection in one replica; repeat it until the reply says that it is done">
+    <sbe:message name="CompactCollection" id="300" description="Admin request: compacts a collection in one replica; repeat it until the reply says that it is done">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="groupId" id="3" type="int32" description="Target group; may be null if there is one data group"/>
@@ -1165,7 +1130,7 @@
         <field name="requestId" id="5" type="int64" description="Random number that identifies the repetitions of one request"/>
         <field name="afterIndex" id="6" type="int64" description="Log index that the replica must apply first"/>
     </sbe:message>
-    <sbe:message name="RebuildCollection" id="302" sinceVersion="5" description="Admin request: a CompactCollection that builds the graphs again instead of remapping them">
+    <sbe:message name="RebuildCollection" id="302" description="Admin request: a CompactCollection that builds the graphs again instead of remapping them">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="groupId" id="3" type="int32" description="Target group; may be null if there is one data group"/>
@@ -1173,14 +1138,14 @@
         <field name="requestId" id="5" type="int64" description="Random number that identifies the repetitions of one request"/>
         <field name="afterIndex" id="6" type="int64" description="Log index that the replica must apply first"/>
     </sbe:message>
-    <sbe:message name="CompactionReply" id="301" sinceVersion="4" description="Reports the state of a CompactCollection or RebuildCollection request">
+    <sbe:message name="CompactionReply" id="301" description="Reports the state of a CompactCollection or RebuildCollection request">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="bytesBefore" id="3" type="int64" description="Size of the replica's points and indexes when the request arrived"/>
         <field name="bytesAfter" id="4" type="int64" description="Their size now that the old files are deleted, or -1 if not done"/>
     </sbe:message>
 
-    <sbe:message name="UpdateAliases" id="221" sinceVersion="4" description="Creates, switches, renames and deletes aliases in one step">
+    <sbe:message name="UpdateAliases" id="221" description="Creates, switches, renames and deletes aliases in one step">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -1189,14 +1154,14 @@
         <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
         <data name="actions" id="8" type="varStringEncoding" description="JSON body that updates aliases in the Qdrant REST API"/>
     </sbe:message>
-    <sbe:message name="ReadChanges" id="137" sinceVersion="3" description="Reads applied writes from a group's log">
+    <sbe:message name="ReadChanges" id="137" description="Reads applied writes from a group's log">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="groupId" id="3" type="int32" description="Target group; may be null if there is one data group"/>
         <field name="fromIndex" id="4" type="int64" description="First log index to read, at least 1"/>
         <field name="maxBytes" id="5" type="int32" description="Size limit, capped at 64 KiB; the first change is returned even if larger"/>
     </sbe:message>
-    <sbe:message name="ChangesReply" id="138" sinceVersion="3" description="Returns writes in log order, omitting entries that changed nothing">
+    <sbe:message name="ChangesReply" id="138" description="Returns writes in log order, omitting entries that changed nothing">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="groupId" id="3" type="int32" description="Responding group"/>
@@ -1206,11 +1171,11 @@
             <field name="index" id="7" type="int64" description="Log index"/>
             <field name="length" id="8" type="int32" description="Frame length in bytes"/>
         </group>
-        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert (with the assigned version in expectedVersion), Delete, Update, CreateCollection, DropCollection, RenameCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
+        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert and NamedUpsert (with the assigned version in expectedVersion), Delete, NamedDelete, Update, CreateCollection, DropCollection, RenameCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
     </sbe:message>
 
     <!-- Replica placement -->
-    <sbe:message name="PlacementCommand" id="155" sinceVersion="3" description="Metadata log command: updates replica placement, ignored if stale; also sent by data group leaders">
+    <sbe:message name="PlacementCommand" id="155" description="Metadata log command: updates replica placement, ignored if stale; also sent by data group leaders">
         <field name="action" id="1" type="PlacementAction" description="Placement change"/>
         <field name="isPinned" id="2" type="BooleanType" description="ASSIGN: an operator chose the nodes. DRAIN: triggered by an unreachable node. CANCEL_DRAIN: cancel only such an automatic drain"/>
         <field name="groupId" id="3" type="int32" description="Data group; 0 for DRAIN and CANCEL_DRAIN"/>
@@ -1222,25 +1187,25 @@
             <field name="role" id="9" type="ReplicaRole" description="REPORT: VOTER or LEARNER. Otherwise WANTED. A planned ASSIGN also lists the previous desired nodes as VOTER, and is ignored if they have changed"/>
         </group>
     </sbe:message>
-    <sbe:message name="RegisterNode" id="340" sinceVersion="4" description="Metadata log command: adds a node unless its id or endpoint is taken, or updates its zone, weight and feature version">
+    <sbe:message name="RegisterNode" id="340" description="Metadata log command: adds a node unless its id or endpoint is taken, or updates its zone, weight and feature version">
         <field name="weight" id="1" type="double" description="Relative capacity"/>
         <field name="nodeId" id="2" type="int32" description="Node id"/>
         <field name="featureVersion" id="5" type="int32" description="Highest feature version that the node supports, or 0 if unknown"/>
         <data name="endpoint" id="3" type="varStringEncoding" description="host:port of the node to add; empty to update a member"/>
         <data name="zone" id="4" type="varStringEncoding" description="Failure domain, or empty"/>
     </sbe:message>
-    <sbe:message name="SetClusterUid" id="440" sinceVersion="5" description="Metadata log command: sets the cluster UID unless there is one; requires feature version 3">
+    <sbe:message name="SetClusterUid" id="440" description="Metadata log command: sets the cluster UID unless there is one">
         <field name="clusterUid" id="1" type="int64" description="Random and positive"/>
     </sbe:message>
 
-    <sbe:message name="NodeEndpoint" id="441" sinceVersion="5" description="Peer message on the bulk stream, and metadata log command: a member's endpoint, which replaces one with fewer moves; requires feature version 3">
+    <sbe:message name="NodeEndpoint" id="441" description="Peer message on the bulk stream, and metadata log command: a member's endpoint, which replaces one with fewer moves">
         <field name="clusterUid" id="1" type="int64" description="UID of the member's cluster"/>
         <field name="nodeId" id="2" type="int32" description="Node id"/>
         <field name="moves" id="3" type="int32" description="Number of times that the member has changed its endpoint"/>
         <data name="endpoint" id="4" type="varStringEncoding" description="host:port at which other nodes reach the member"/>
     </sbe:message>
 
-    <sbe:message name="JoinCluster" id="341" sinceVersion="4" description="Admin request: assigns an id to the node at an endpoint and adds it; idempotent">
+    <sbe:message name="JoinCluster" id="341" description="Admin request: assigns an id to the node at an endpoint and adds it; idempotent">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="weight" id="3" type="double" description="Relative capacity"/>
@@ -1248,12 +1213,12 @@
         <data name="endpoint" id="4" type="varStringEncoding" description="host:port at which other nodes reach the node"/>
         <data name="zone" id="5" type="varStringEncoding" description="Failure domain, or empty"/>
     </sbe:message>
-    <sbe:message name="JoinReply" id="342" sinceVersion="4" description="Admin reply: the configuration of a node that has joined">
+    <sbe:message name="JoinReply" id="342" description="Admin reply: the configuration of a node that has joined">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <data name="configuration" id="3" type="varStringEncoding" description="YAML with the node id, the members and the cluster-wide settings"/>
     </sbe:message>
-    <sbe:message name="ChangePlacement" id="156" sinceVersion="3" description="Admin request: moves replicas; WriteReply confirms acceptance, not completion">
+    <sbe:message name="ChangePlacement" id="156" description="Admin request: moves replicas; WriteReply confirms acceptance, not completion">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="operation" id="3" type="PlacementOperation" description="Requested operation"/>
@@ -1261,11 +1226,11 @@
         <field name="fromNodeId" id="5" type="int32" description="Source node"/>
         <field name="toNodeId" id="6" type="int32" description="Destination node, or -1"/>
     </sbe:message>
-    <sbe:message name="PlacementQuery" id="157" sinceVersion="3" description="Admin request: reads the current and desired replica placement">
+    <sbe:message name="PlacementQuery" id="157" description="Admin request: reads the current and desired replica placement">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
     </sbe:message>
-    <sbe:message name="PlacementReply" id="158" sinceVersion="3" description="Admin reply: replica placement as applied on the metadata leader">
+    <sbe:message name="PlacementReply" id="158" description="Admin reply: replica placement as applied on the metadata leader">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <group name="nodes" id="3" dimensionType="groupSizeEncoding" description="Cluster members, and removed nodes that are still in the metadata group">

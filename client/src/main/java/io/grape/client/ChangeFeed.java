@@ -145,24 +145,11 @@ public final class ChangeFeed {
         int frameOffset = reply.limit() + ChangesReplyDecoder.framesHeaderLength();
         List<Change> changes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Change change = decodeChange(buffer, frameOffset, new Position(reply.groupId(), indices[i]));
-            changes.add(
-                    isFromCollectionApi(new MessageHeaderDecoder().wrap(buffer, frameOffset))
-                            ? asUpdate(change)
-                            : change);
+            changes.add(decodeChange(buffer, frameOffset, new Position(reply.groupId(), indices[i])));
             frameOffset += lengths[i];
         }
         return new ChangesPage(
                 changes, new Position(reply.groupId(), reply.nextIndex()), reply.nextIndex() > reply.index());
-    }
-
-    /** A node presents a named write under its plain template, which consumers of release 0.2.0 can decode. */
-    private static boolean isFromCollectionApi(MessageHeaderDecoder header) {
-        return switch (header.templateId()) {
-            case UpsertDecoder.TEMPLATE_ID -> header.blockLength() == NamedUpsertDecoder.BLOCK_LENGTH;
-            case DeleteDecoder.TEMPLATE_ID -> header.blockLength() == NamedDeleteDecoder.BLOCK_LENGTH;
-            default -> false;
-        };
     }
 
     /** Returns the change that the same write would have made as an {@code Update}. */
@@ -187,19 +174,13 @@ public final class ChangeFeed {
         MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, frameOffset);
         return switch (header.templateId()) {
             case UpsertDecoder.TEMPLATE_ID -> decodeUpsert(buffer, frameOffset, header, position);
+            case NamedUpsertDecoder.TEMPLATE_ID -> asUpdate(decodeUpsert(buffer, frameOffset, header, position));
             case UpdateDecoder.TEMPLATE_ID ->
                 decodeUpdate(new UpdateDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case ImportRowsDecoder.TEMPLATE_ID ->
                 decodeImport(new ImportRowsDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
-            case DeleteDecoder.TEMPLATE_ID -> {
-                DeleteDecoder delete = new DeleteDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
-                int collectionId = delete.collectionId();
-                List<Hit> points = new ArrayList<>();
-                for (DeleteDecoder.PointsDecoder point : delete.points()) {
-                    points.add(idOnly(new PointId(point.id().high(), point.id().low())));
-                }
-                yield new Change(position, Change.Kind.DELETED, collectionId, "", points);
-            }
+            case DeleteDecoder.TEMPLATE_ID -> decodeDelete(buffer, frameOffset, header, position);
+            case NamedDeleteDecoder.TEMPLATE_ID -> asUpdate(decodeDelete(buffer, frameOffset, header, position));
             case CreateCollectionDecoder.TEMPLATE_ID -> {
                 CreateCollectionDecoder create =
                         new CreateCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
@@ -277,9 +258,23 @@ public final class ChangeFeed {
         return new Change(position, Change.Kind.UPDATED, update.collectionId(), "", List.of(), null, batch);
     }
 
+    /** Also decodes a {@code NamedDelete}, which only has a longer block. */
+    private static Change decodeDelete(
+            DirectBuffer buffer, int frameOffset, MessageHeaderDecoder header, Position position) {
+        DeleteDecoder delete = new DeleteDecoder()
+                .wrap(buffer, frameOffset + header.encodedLength(), header.blockLength(), header.version());
+        List<Hit> points = new ArrayList<>();
+        for (DeleteDecoder.PointsDecoder point : delete.points()) {
+            points.add(idOnly(new PointId(point.id().high(), point.id().low())));
+        }
+        return new Change(position, Change.Kind.DELETED, delete.collectionId(), "", points);
+    }
+
+    /** Also decodes a {@code NamedUpsert}, which only has a longer block. */
     private static Change decodeUpsert(
             DirectBuffer buffer, int frameOffset, MessageHeaderDecoder header, Position position) {
-        UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+        UpsertDecoder upsert = new UpsertDecoder()
+                .wrap(buffer, frameOffset + header.encodedLength(), header.blockLength(), header.version());
         int dimension = upsert.dimension();
         UpsertDecoder.PointsDecoder point = upsert.points();
         int count = point.count();

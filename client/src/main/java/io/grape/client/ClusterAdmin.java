@@ -52,7 +52,7 @@ public final class ClusterAdmin {
 
     /**
      * Returns the random identifier of the cluster, as 16 hexadecimal digits. It is empty until the node that responds has
-     * applied its assignment, which follows the activation of feature version 3.
+     * applied its assignment, shortly after the cluster is created.
      */
     public Optional<String> clusterUid() {
         ClientRequest request = router.request().status(RequestRouter.METADATA_GROUP);

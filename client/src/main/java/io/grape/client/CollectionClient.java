@@ -420,7 +420,7 @@ public final class CollectionClient {
      * CPU as indexing the points did. Searches use the old indexes meanwhile.
      *
      * @return the sizes before and after
-     * @throws GrapeException like {@link #compact}, or with {@code UNSUPPORTED_VERSION} before feature version 3
+     * @throws GrapeException like {@link #compact}
      */
     public CompactionResult rebuild() {
         return compact(true);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 class ClusterStatusTest {
     private int desiredReplicas;
-    private int featureVersion = FeatureVersion.LATEST;
     private List<Problem> problems = List.of();
 
     @Test
@@ -97,8 +96,8 @@ class ClusterStatusTest {
                 "",
                 corruption,
                 desiredReplicas,
-                1,
-                featureVersion,
+                FeatureVersion.BASELINE,
+                FeatureVersion.LATEST,
                 problems);
     }
 
@@ -117,15 +116,5 @@ class ClusterStatusTest {
 
         assertThat(status.health()).isEqualTo(ClusterHealth.RED);
         assertThat(status.reasons()).containsExactly("frozen");
-    }
-
-    @Test
-    void clientObservesTheProgressOfOlderNodes() {
-        featureVersion = FeatureVersion.RELEASE_0_3 - 1;
-        ClusterStatus status = collect((node, group) -> node == 2 ? null : replica(node, group, 3, true, ""));
-
-        assertThat(status.reasons())
-                .contains("the replica of group 1 on node 1 is behind and has stayed at index 11 for 2 s")
-                .noneMatch(reason -> reason.contains("node 3"));
     }
 }

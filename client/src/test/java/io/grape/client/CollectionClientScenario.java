@@ -49,7 +49,10 @@ class CollectionClientScenario extends ClientFixture {
     private GrapeClient connect() {
         cluster.groups = 2;
         startNodes(1);
-        return GrapeClient.connect(configWithoutResends().build());
+        GrapeClient client = GrapeClient.connect(configWithoutResends().build());
+        // The scripts answer only Query messages.
+        client.router().disableCompactMessages();
+        return client;
     }
 
     private static void assertFailsWith(ErrorCode code, ThrowingCallable call) {

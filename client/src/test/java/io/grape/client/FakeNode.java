@@ -1,6 +1,5 @@
 package io.grape.client;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -48,7 +47,7 @@ final class FakeNode implements AutoCloseable {
         volatile int leader = 1;
         volatile long term = 1;
         volatile int maxMessageLength = 64 * 1024;
-        volatile int featureVersion = FeatureVersion.MAINTENANCE;
+        volatile int schemaVersion = MessageHeaderEncoder.SCHEMA_VERSION;
         /** Number of data groups. Set it before the first client connects. */
         volatile int groups = 1;
         /** Overrides the initial shard table if not null. */
@@ -169,8 +168,8 @@ final class FakeNode implements AutoCloseable {
                 isRejected ? "session rejected" : "");
         new SessionEventEncoder()
                 .wrap(new UnsafeBuffer(event), MessageHeaderEncoder.ENCODED_LENGTH)
-                .maxMessageLength(cluster.maxMessageLength)
-                .featureVersion(cluster.featureVersion);
+                .maxMessageLength(cluster.maxMessageLength);
+        new MessageHeaderEncoder().wrap(new UnsafeBuffer(event), 0).version(cluster.schemaVersion);
         send(egress, event);
     }
 

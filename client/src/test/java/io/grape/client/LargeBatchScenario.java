@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The scripted node accepts 100 points per message. */
+/** The scripted node accepts 100 points per message. It has two groups, because a write to the only one is not divided. */
 class LargeBatchScenario extends ClientFixture {
-    private static final long[] IDS = LongStream.range(0, 250).toArray();
+    private static final long[] IDS = GroupFrames.idsOf(WORDS.id(), 1, 250);
 
     private static LongStream idsOf(Request request) {
         RequestView view = new RequestView();
@@ -23,6 +23,7 @@ class LargeBatchScenario extends ClientFixture {
     }
 
     private GrapeClient connect() {
+        cluster.groups = 2;
         startNodes(1);
         return GrapeClient.connect(configWithoutResends().maxInFlight(1).build());
     }

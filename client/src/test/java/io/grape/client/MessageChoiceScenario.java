@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
-import io.grape.codecs.FeatureVersion;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -34,9 +34,8 @@ import org.junit.jupiter.api.Test;
 class MessageChoiceScenario extends ClientFixture {
     private static final Point POINT = Point.of(1, new float[] {1, 2}, Map.of("title", "Alien"));
 
-    private GrapeClient connect(int featureVersion) {
+    private GrapeClient connectToTwoGroups() {
         cluster.groups = 2;
-        cluster.featureVersion = featureVersion;
         startNodes(1);
         return GrapeClient.connect(configWithoutResends().build());
     }
@@ -60,7 +59,7 @@ class MessageChoiceScenario extends ClientFixture {
 
     @Test
     void onlySimpleRequestsAreCompact() {
-        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+        try (GrapeClient client = connectToTwoGroups()) {
             CollectionClient words = client.on(WORDS);
             assertSends(
                     Operation.NAMED_SEARCH,
@@ -95,17 +94,15 @@ class MessageChoiceScenario extends ClientFixture {
     }
 
     @Test
-    void clusterWithOlderNodesReceivesGeneralMessages() {
-        try (GrapeClient client = connect(FeatureVersion.MAINTENANCE)) {
-            CollectionClient words = client.on(WORDS);
-            assertSends(Operation.QUERY, () -> words.query(nearest(1, 2)), () -> words.retrieve(RetrieveRequest.of(1)));
-            assertSends(Operation.UPDATE, () -> words.upsert(POINT), () -> words.delete(1));
-        }
+    void nodeOfAnOlderReleaseIsRefused() {
+        cluster.schemaVersion = FrameValidator.MIN_VERSION - 1;
+        assertThatThrownBy(this::connectToTwoGroups)
+                .hasMessageContainingAll("before 0.4.0", "use a client from the same release");
     }
 
     @Test
     void generalMessageDecidesWhenTheSchemaHasChanged() {
-        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+        try (GrapeClient client = connectToTwoGroups()) {
             CollectionClient words = client.on(WORDS);
             assertThat(sent(ErrorCode.UNKNOWN_VECTOR, () -> words.upsert(POINT)))
                     .containsExactly(Operation.NAMED_UPSERT, Operation.UPDATE);
@@ -120,7 +117,7 @@ class MessageChoiceScenario extends ClientFixture {
     void retrieveAsksOnlyTheOwnersOfItsPoints() {
         long id = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
         cluster.script = (node, request) -> node.reply(request, GroupFrames.page(request, 2, id));
-        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+        try (GrapeClient client = connectToTwoGroups()) {
             assertThat(client.on(WORDS).retrieve(RetrieveRequest.of(id))).containsExactly(hit(id, 1, id * 10));
             assertThat(cluster.requests).extracting(GroupFrames::groupOf).containsExactly(2);
         }
@@ -130,7 +127,7 @@ class MessageChoiceScenario extends ClientFixture {
     @Test
     void retrieveAtAPositionAsksTheGroupOfThatPosition() {
         long id = GroupFrames.idsOf(WORDS.id(), 1, 1)[0];
-        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+        try (GrapeClient client = connectToTwoGroups()) {
             CollectionClient words = client.on(WORDS).withConsistency(Consistency.atLeast(new Position(2, 9)));
             assertSends(Operation.QUERY, () -> words.retrieve(RetrieveRequest.of(id)));
             assertThat(cluster.requests).extracting(GroupFrames::groupOf).contains(2);
@@ -139,7 +136,7 @@ class MessageChoiceScenario extends ClientFixture {
 
     @Test
     void searchInvolvesOnlyTheCallerAndThePollingThread() {
-        try (GrapeClient client = connect(FeatureVersion.RELEASE_0_3)) {
+        try (GrapeClient client = connectToTwoGroups()) {
             var completer = client.on(WORDS)
                     .queryAsync(nearest(1, 2))
                     .thenApply(result -> client.router().core().isPollingThread());

@@ -8,7 +8,6 @@ import io.grape.client.callback.PointCursor;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.CountResult;
 import io.grape.client.collection.WriteResult;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -33,7 +32,6 @@ class SequencedWritesScenario extends ClientFixture {
 
     private GrapeClient connect(int groups) {
         cluster.groups = groups;
-        cluster.featureVersion = FeatureVersion.RELEASE_0_3;
         startNodes(1);
         return GrapeClient.connect(configWithoutResends().build());
     }

@@ -16,7 +16,6 @@ import io.grape.client.collection.WriteResult;
 import io.grape.client.feed.Change;
 import io.grape.client.internal.call.UpdateWrite;
 import io.grape.client.internal.routing.Splitter;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
@@ -77,7 +76,10 @@ class UpdateScenario extends ClientFixture {
         startNodes(1);
         ClientConfig.Builder config = configWithoutResends();
         settings.accept(config);
-        return GrapeClient.connect(config.build());
+        GrapeClient client = GrapeClient.connect(config.build());
+        // The scripted node decodes only Update messages.
+        client.router().disableCompactMessages();
+        return client;
     }
 
     private static Received decode(Request request) {
@@ -357,6 +359,7 @@ class UpdateScenario extends ClientFixture {
         Update delete = Update.delete(ids(LongStream.range(0, 15_000).toArray()));
         assertThat(UpdateBatches.maxSize(upsert)).isGreaterThan(cluster.maxMessageLength);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
+            client.router().disableCompactMessages();
             client.on(WORDS).update(upsert);
             client.on(WORDS).update(delete);
             assertThatThrownBy(() -> client.on(WORDS).atomic().update(upsert, delete))
@@ -431,7 +434,6 @@ class UpdateScenario extends ClientFixture {
     @Test
     void largePlainWriteToTheOnlyGroupIsCompactUnlessItsPayloadsAreLarge() {
         cluster.table = ONE_GROUP;
-        cluster.featureVersion = FeatureVersion.RELEASE_0_3;
         cluster.maxMessageLength = MessageLimits.MAX_ENTRY_BYTES;
         startNodes(1);
         long[] ids = LongStream.range(0, 40_000).toArray();
@@ -449,7 +451,6 @@ class UpdateScenario extends ClientFixture {
     @Tag("extended")
     void documentsThatFillAnEntryAreCompactUnlessTheyHaveTooManyValues() {
         cluster.table = ONE_GROUP;
-        cluster.featureVersion = FeatureVersion.RELEASE_0_3;
         cluster.maxMessageLength = MessageLimits.MAX_ENTRY_BYTES;
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {

@@ -12,13 +12,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable.
  */
 final class BlockLayout {
-    /** A fixed-length field: its offset in the block and the schema version that added it. */
-    record Field(int offset, int sinceVersion) {}
-
     /** Indexed by schema version; the last element also applies to all later versions. */
     private final int[] blockLengths;
 
-    private final Map<String, Field> fields;
+    private final Map<String, Integer> offsets;
     private final EnumField[] enums;
     private final BlockLayout[] groups;
 
@@ -26,18 +23,22 @@ final class BlockLayout {
     private final int[] dataCounts;
 
     BlockLayout(
-            int[] blockLengths, Map<String, Field> fields, EnumField[] enums, BlockLayout[] groups, int[] dataCounts) {
+            int[] blockLengths,
+            Map<String, Integer> offsets,
+            EnumField[] enums,
+            BlockLayout[] groups,
+            int[] dataCounts) {
         this.blockLengths = blockLengths;
-        this.fields = fields;
+        this.offsets = offsets;
         this.enums = enums;
         this.groups = groups;
         this.dataCounts = dataCounts;
     }
 
-    /** Returns the fixed-length field with the given schema name, or null if there is none. */
+    /** Returns the offset in the block of the fixed-length field with the given name, or null if there is none. */
     @Nullable
-    Field field(String name) {
-        return fields.get(name);
+    Integer offsetOf(String name) {
+        return offsets.get(name);
     }
 
     /** Returns the minimum length of the fixed part, in bytes, in the given schema version. */

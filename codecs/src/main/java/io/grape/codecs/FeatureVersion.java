@@ -8,17 +8,11 @@ public final class FeatureVersion {
     /** The version of a member that has not reported one. */
     public static final int UNKNOWN = 0;
 
-    /** The version at the start of every log. */
-    public static final int INITIAL = 1;
+    /** The version at the start of every log. Lower numbers belong to releases whose nodes cannot join. */
+    public static final int BASELINE = 4;
 
-    /** Adds compaction on request and the import of stored rows, which restores a backup. */
-    public static final int MAINTENANCE = 2;
-
-    /** Adds the log entries, messages and file formats of release 0.3. */
-    public static final int RELEASE_0_3 = 3;
-
-    /** The highest version that this build supports. It also supports all earlier ones. */
-    public static final int LATEST = RELEASE_0_3;
+    /** The highest version that this build supports. It supports all versions from {@link #BASELINE} to this one. */
+    public static final int LATEST = BASELINE;
 
     private FeatureVersion() {}
 

@@ -23,9 +23,6 @@ public final class MessageLimits {
     /** Replaces {@link #MAX_PAGE_POINTS} for the listing of ids and versions against which pages are checked. */
     public static final int MAX_LISTED_POINTS = 1 << 18;
 
-    /** The maximum number of hits that one {@code SearchBatch} message may request. Clients split larger batches. */
-    public static final int MAX_BATCH_HITS = 2 * MAX_K;
-
     /** The least {@code retryAfterMs} with which {@code BACK_PRESSURE} means that an overloaded node has shed a read. */
     public static final int SHED_RETRY_AFTER_MS = 100;
 

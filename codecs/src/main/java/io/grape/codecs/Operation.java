@@ -37,8 +37,6 @@ import io.grape.codecs.sbe.RebuildCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.RouteReplyDecoder;
-import io.grape.codecs.sbe.SearchBatchDecoder;
-import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
@@ -148,15 +146,6 @@ public enum Operation {
             Routing.ALL_SHARDS,
             Merge.CONCATENATE,
             "search"),
-
-    /** Finds the nearest neighbours of several vectors, for clients of release 0.2.0. */
-    SEARCH_BATCH(
-            SearchBatchDecoder.TEMPLATE_ID,
-            SearchBatchReplyDecoder.TEMPLATE_ID,
-            Kind.READ,
-            Role.READ,
-            Routing.ALL_SHARDS,
-            Merge.TOP_K_PER_QUERY),
 
     /** Runs the stages of a query, retrieval, scroll, count or facet. */
     QUERY(
@@ -403,8 +392,6 @@ public enum Operation {
         REQUEST_ORDER,
         /** Keeps the best {@code k} hits. */
         TOP_K,
-        /** Keeps the best {@code k} hits of each query. */
-        TOP_K_PER_QUERY,
         /** Concatenates the reply frames, which the query coordinator merges on another thread. */
         CONCATENATE
     }
@@ -423,7 +410,6 @@ public enum Operation {
     private final Merge merge;
     private final @Nullable String metricLabel;
     private final int[] fieldOffsets = new int[RequestField.values().length];
-    private final int[] fieldVersions = new int[RequestField.values().length];
 
     Operation(int templateId, int replyTemplateId, Kind kind, Role role, Routing routing, Merge merge) {
         this(templateId, replyTemplateId, kind, role, routing, merge, null);
@@ -440,7 +426,7 @@ public enum Operation {
         this.templateId = templateId;
         this.replyTemplateId = replyTemplateId;
         this.replyHasPosition =
-                Objects.requireNonNull(MessageLayouts.of(replyTemplateId)).field("index") != null;
+                Objects.requireNonNull(MessageLayouts.of(replyTemplateId)).offsetOf("index") != null;
         this.kind = kind;
         this.role = role;
         this.routing = routing;
@@ -450,10 +436,8 @@ public enum Operation {
         for (RequestField field : RequestField.values()) {
             // In a request to the metadata group, groupId is an argument rather than the destination.
             boolean isArgument = field == RequestField.GROUP_ID && routing == Routing.METADATA;
-            BlockLayout.Field found = isArgument ? null : layout.field(field.schemaName());
-            fieldOffsets[field.ordinal()] =
-                    found == null ? NO_FIELD : MessageHeaderDecoder.ENCODED_LENGTH + found.offset();
-            fieldVersions[field.ordinal()] = found == null ? Integer.MAX_VALUE : found.sinceVersion();
+            Integer offset = isArgument ? null : layout.offsetOf(field.schemaName());
+            fieldOffsets[field.ordinal()] = offset == null ? NO_FIELD : MessageHeaderDecoder.ENCODED_LENGTH + offset;
         }
     }
 
@@ -494,12 +478,7 @@ public enum Operation {
     /** Returns the {@link FeatureVersion} that the receiving group must have activated. */
     @HotPath
     public int minFeatureVersion() {
-        return switch (this) {
-            case CHANGE_PIN, EXPORT_PINNED_ROWS -> FeatureVersion.RELEASE_0_3;
-            case COMPACT_COLLECTION, IMPORT_ROWS -> FeatureVersion.MAINTENANCE;
-            case NAMED_UPSERT, NAMED_DELETE, REBUILD_COLLECTION -> FeatureVersion.RELEASE_0_3;
-            default -> FeatureVersion.INITIAL;
-        };
+        return FeatureVersion.BASELINE;
     }
 
     /**
@@ -542,12 +521,6 @@ public enum Operation {
     @HotPath
     public int offsetOf(RequestField field) {
         return fieldOffsets[field.ordinal()];
-    }
-
-    /** Returns whether a request encoded with the given schema version has the field. */
-    @HotPath
-    boolean has(RequestField field, int version) {
-        return version >= fieldVersions[field.ordinal()];
     }
 
     private static @Nullable Operation[] indexByTemplate() {

@@ -113,15 +113,10 @@ public final class RequestView {
         return length;
     }
 
-    /** Returns the version of the SBE schema with which the client encoded this request. */
-    public int schemaVersion() {
-        return version;
-    }
-
     /** Returns whether this request has the field. */
     @HotPath
     public boolean has(RequestField field) {
-        return operation.has(field, version);
+        return operation.offsetOf(field) != Operation.NO_FIELD;
     }
 
     /** Returns the session that sent the request. */

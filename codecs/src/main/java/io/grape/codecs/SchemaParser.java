@@ -105,7 +105,7 @@ final class SchemaParser {
     private BlockLayout parseBlock() throws XMLStreamException {
         int[] blockLengths = new int[schemaVersion + 1];
         int[] dataCounts = new int[schemaVersion + 1];
-        Map<String, BlockLayout.Field> fields = new HashMap<>();
+        Map<String, Integer> offsets = new HashMap<>();
         List<EnumField> enums = new ArrayList<>();
         List<BlockLayout> groups = new ArrayList<>();
         while (nextChild()) {
@@ -115,7 +115,7 @@ final class SchemaParser {
                     String type = attribute("type");
                     int offset = blockLengths[schemaVersion];
                     int length = lengthOf(type);
-                    fields.put(attribute("name"), new BlockLayout.Field(offset, sinceVersion));
+                    offsets.put(attribute("name"), offset);
                     long[] values = enumValues.get(type);
                     if (values != null) {
                         enums.add(new EnumField(offset, length, values));
@@ -140,7 +140,7 @@ final class SchemaParser {
             }
         }
         return new BlockLayout(
-                blockLengths, fields, enums.toArray(new EnumField[0]), groups.toArray(new BlockLayout[0]), dataCounts);
+                blockLengths, offsets, enums.toArray(new EnumField[0]), groups.toArray(new BlockLayout[0]), dataCounts);
     }
 
     private static void addFromVersion(int[] byVersion, int sinceVersion, int amount) {

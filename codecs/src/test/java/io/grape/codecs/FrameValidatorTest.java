@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendEntriesEncoder;
 import io.grape.codecs.sbe.Consistency;
-import io.grape.codecs.sbe.DeleteDecoder;
-import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetEncoder;
@@ -86,6 +84,15 @@ class FrameValidatorTest {
     }
 
     @Test
+    void rejectsFramesOfOlderReleases() {
+        int length = encodeUpsert(0);
+        assertThat(FrameValidator.isFromOlderRelease(buffer, 0, length)).isFalse();
+        new MessageHeaderEncoder().wrap(buffer, 0).version(FrameValidator.MIN_VERSION - 1);
+        assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(FrameValidator.isFromOlderRelease(buffer, 0, length)).isTrue();
+    }
+
+    @Test
     void rejectsNullGroupCount() {
         int length = encodeUpsert(0);
         buffer.putShort(HEADER_LENGTH + UpsertEncoder.BLOCK_LENGTH + 2, (short) 0xFFFF, ByteOrder.LITTLE_ENDIAN);
@@ -98,30 +105,6 @@ class FrameValidatorTest {
         short blockLength = (short) (UpsertEncoder.BLOCK_LENGTH - 1);
         buffer.putShort(MessageHeaderDecoder.blockLengthEncodingOffset(), blockLength, ByteOrder.LITTLE_ENDIAN);
         assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.MALFORMED_MESSAGE);
-    }
-
-    @Test
-    void acceptsOlderBlockLayoutOnlyWithMatchingVersion() {
-        DeleteEncoder delete = new DeleteEncoder().wrapAndApplyHeader(buffer, 0, header);
-        int oldBlockLength = DeleteDecoder.knownIndexEncodingOffset();
-        int oldElementLength = DeleteDecoder.PointsDecoder.expectedVersionEncodingOffset();
-        delete.collectionId(7);
-        int groupOffset = HEADER_LENGTH + oldBlockLength;
-        buffer.putShort(
-                MessageHeaderDecoder.blockLengthEncodingOffset(), (short) oldBlockLength, ByteOrder.LITTLE_ENDIAN);
-        buffer.putShort(groupOffset, (short) oldElementLength, ByteOrder.LITTLE_ENDIAN);
-        buffer.putShort(groupOffset + 2, (short) 2, ByteOrder.LITTLE_ENDIAN);
-        buffer.setMemory(groupOffset + 4, 2 * oldElementLength, (byte) 9);
-        int length = groupOffset + 4 + 2 * oldElementLength;
-        assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.MALFORMED_MESSAGE);
-        buffer.putShort(MessageHeaderDecoder.versionEncodingOffset(), (short) 1, ByteOrder.LITTLE_ENDIAN);
-        assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.OK);
-
-        DeleteDecoder old = new DeleteDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
-        assertThat(old.knownIndex()).isEqualTo(DeleteDecoder.knownIndexNullValue());
-        DeleteDecoder.PointsDecoder points = old.points();
-        assertThat(points.next().expectedVersion()).isEqualTo(DeleteDecoder.PointsDecoder.expectedVersionNullValue());
-        assertThat(points.next().id().low()).isEqualTo(0x0909_0909_0909_0909L);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.grape.codecs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.Consistency;
-import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
@@ -36,18 +35,6 @@ class RequestViewTest {
         assertThat(request.idHigh(1)).isEqualTo(12);
         assertThat(request.idLow(1)).isEqualTo(13);
         assertThat(request.consistency()).isEqualTo(Consistency.NULL_VAL);
-    }
-
-    @Test
-    void fieldsAddedAfterTheSendersVersionReadAsNull() {
-        int length = encodeDelete();
-        header.version(1);
-        request.tryWrap(buffer, OFFSET, length);
-        DeleteDecoder generated = request.decode(new DeleteDecoder());
-
-        assertThat(request.groupId()).isEqualTo(generated.groupId()).isEqualTo(RequestView.NO_GROUP);
-        assertThat(request.knownIndex()).isEqualTo(DeleteDecoder.knownIndexNullValue());
-        assertThat(request.collectionId()).isEqualTo(generated.collectionId());
     }
 
     @Test

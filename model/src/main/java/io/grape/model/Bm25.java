@@ -6,8 +6,8 @@ package io.grape.model;
  * @param k term frequency saturation, from 0 to 1,000
  * @param b strength of length normalisation, from 0 to 1
  * @param averageLength assumed average number of tokens in a document; positive
- * @param analysis how text is split into terms. Stored vectors depend on the terms, so each tokenizer keeps the version
- *     of the analysis that introduced it: only the multilingual one normalizes Unicode.
+ * @param analysis how text is split into terms. Unlike in a text index, only the multilingual tokenizer normalizes
+ *     Unicode.
  */
 public record Bm25(double k, double b, double averageLength, TextAnalysis analysis) {
     /** The usual parameters, with English stop words and stemming. */

@@ -19,11 +19,6 @@ import org.jspecify.annotations.Nullable;
  * feature version. Thread-safe.
  */
 public final class Datetimes {
-    private static final Pattern LEGACY = Pattern.compile("(?i)(?<year>\\d{4})-(?<month>\\d\\d)-(?<day>\\d\\d)"
-            + "(?:[T ](?<hour>[01]\\d|2[0-3]):(?<minute>[0-5]\\d)"
-            + "(?::(?<second>[0-5]\\d)(?:\\.(?<fraction>\\d{1,9}+)\\d*+)?"
-            + "(?:Z|(?<offset>[+-](?:18(?::?00)?|(?:0\\d|1[0-7])(?::?[0-5]\\d)?)))?)?)?");
-
     private static final List<String> MONTHS =
             List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
 
@@ -131,12 +126,6 @@ public final class Datetimes {
         return null;
     }
 
-    /** Like {@link #tryParse}, for only the forms that log entries before feature version 3 recognize. */
-    public static @Nullable Instant tryParseLegacy(String text) {
-        Matcher matcher = LEGACY.matcher(text);
-        return matcher.matches() ? toInstant(matcher, text) : null;
-    }
-
     private static @Nullable Instant toInstant(Matcher matcher, String text) {
         int year = text.endsWith(" BC") ? 1 - number(matcher, text, "year") : number(matcher, text, "year");
         int month = month(matcher, text);
@@ -183,15 +172,7 @@ public final class Datetimes {
 
     /** Parses a datetime; throws {@link ModelException} for other text. */
     public static Instant parse(String text) {
-        return require(tryParse(text), text);
-    }
-
-    /** Like {@link #parse}, for the forms of {@link #tryParseLegacy}. */
-    public static Instant parseLegacy(String text) {
-        return require(tryParseLegacy(text), text);
-    }
-
-    private static Instant require(@Nullable Instant instant, String text) {
+        Instant instant = tryParse(text);
         if (instant == null) {
             throw ModelException.malformed(
                     Checks.quote(text) + " is not a datetime; use RFC 3339, as in 2024-05-17T09:30:00Z");

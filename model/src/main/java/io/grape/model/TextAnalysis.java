@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param stopwordLanguages members of {@link #LANGUAGES} whose stop words are dropped
  * @param stopwords further words to drop
  * @param stemmer member of {@link #LANGUAGES} whose Snowball stemmer is applied, or null
- * @param version the rules of a text index, {@link #ORIGINAL_VERSION} or {@link #UNICODE_VERSION}. An index keeps its
- *     version until it is dropped or its other analysis options change. BM25 ignores it; see {@link Bm25}.
  */
 public record TextAnalysis(
         Tokenizer tokenizer,
@@ -25,14 +23,7 @@ public record TextAnalysis(
         int maxTokenLength,
         List<String> stopwordLanguages,
         List<String> stopwords,
-        @Nullable String stemmer,
-        int version) {
-    /** The analysis of release 0.2.0, which does not normalize text. */
-    public static final int ORIGINAL_VERSION = 1;
-
-    /** Adds Unicode normalization, combining marks, case folding and the multilingual tokenizer. */
-    public static final int UNICODE_VERSION = 2;
-
+        @Nullable String stemmer) {
     /** Languages that have both a stop word list and a stemmer. */
     public static final List<String> LANGUAGES = List.of(
             "arabic",
@@ -59,8 +50,8 @@ public record TextAnalysis(
             "tamil",
             "turkish");
     /** Lower-case words, without stop words or stemming. */
-    public static final TextAnalysis DEFAULT = new TextAnalysis(
-            Tokenizer.WORD, true, false, 0, Integer.MAX_VALUE, List.of(), List.of(), null, UNICODE_VERSION);
+    public static final TextAnalysis DEFAULT =
+            new TextAnalysis(Tokenizer.WORD, true, false, 0, Integer.MAX_VALUE, List.of(), List.of(), null);
 
     /** Maximum chars in a text to embed, or in the text conditions of a filter. It bounds the heap for the tokens. */
     public static final int MAX_TEXT_LENGTH = 1_000_000;
@@ -78,8 +69,6 @@ public record TextAnalysis(
     }
 
     public TextAnalysis {
-        int minVersion = tokenizer == Tokenizer.MULTILINGUAL ? UNICODE_VERSION : ORIGINAL_VERSION;
-        Checks.range("analysis_version", version, minVersion, UNICODE_VERSION);
         Checks.range("min_token_len", minTokenLength, 0, Integer.MAX_VALUE);
         Checks.range("max_token_len", maxTokenLength, Math.max(1, minTokenLength), Integer.MAX_VALUE);
         stopwordLanguages = List.copyOf(stopwordLanguages);
@@ -105,8 +94,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns a copy that does or does not convert to lower case. */
@@ -119,8 +107,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns a copy that does or does not remove accents. */
@@ -133,8 +120,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns a copy that drops tokens with fewer characters. */
@@ -147,8 +133,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns a copy that drops tokens with more characters. */
@@ -161,8 +146,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns a copy that drops the stop words of the given languages. */
@@ -175,8 +159,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns a copy that drops the given words. */
@@ -189,8 +172,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns a copy with the stemmer of the given language, or none. */
@@ -203,22 +185,7 @@ public record TextAnalysis(
                 maxTokenLength,
                 stopwordLanguages,
                 stopwords,
-                stemmer,
-                version);
-    }
-
-    /** Returns a copy with the given version of the rules. */
-    public TextAnalysis version(int version) {
-        return new TextAnalysis(
-                tokenizer,
-                lowercase,
-                asciiFolding,
-                minTokenLength,
-                maxTokenLength,
-                stopwordLanguages,
-                stopwords,
-                stemmer,
-                version);
+                stemmer);
     }
 
     /** Returns whether a code point is a CJK radical. Text extracted from PDF files often has these for ideographs. */

@@ -107,9 +107,8 @@ class ValuesTest {
                 "Fri Mar  1 00:00:00 2024",
                 "Thu Feb 29 16:00:00.00 2024 PST"
             })
-    void parsesPrintedDatetimesExceptInOldLogEntries(String text) {
+    void parsesPrintedDatetimes(String text) {
         assertThat(Datetimes.parse(text)).isEqualTo("2024-03-01T00:00:00Z");
-        assertThat(Datetimes.tryParseLegacy(text)).isNull();
     }
 
     @ParameterizedTest

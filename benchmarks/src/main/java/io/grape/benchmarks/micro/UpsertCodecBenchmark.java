@@ -1,6 +1,5 @@
 package io.grape.benchmarks.micro;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.gateway.grpc.RequestTrees;
 import io.grape.gateway.http.JsonBody;
 import io.grape.model.json.Trees;
@@ -112,6 +111,6 @@ public class UpsertCodecBenchmark {
         Updates.checkPayloads(upsert);
         frame.checkLimit(Math.toIntExact(UpdateBatches.maxSize(upsert)));
         int length = UpdateBatches.write(List.of(upsert), frame, 0);
-        return replica.read(new UnsafeBuffer(frame, 0, length), FeatureVersion.LATEST);
+        return replica.read(new UnsafeBuffer(frame, 0, length));
     }
 }

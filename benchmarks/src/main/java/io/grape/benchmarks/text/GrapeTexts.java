@@ -1,6 +1,5 @@
 package io.grape.benchmarks.text;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
@@ -60,7 +59,7 @@ final class GrapeTexts implements TextEngine {
 
     @Override
     public void add(int id, String text) {
-        Vector.Sparse vector = Bm25Embedder.document(new Vector.Text(text, options), FeatureVersion.LATEST);
+        Vector.Sparse vector = Bm25Embedder.document(new Vector.Text(text, options));
         store.put(row.reset(0, id, 1).putSparse(COLUMN, vector.indices(), vector.values()));
         if (id % BATCH == 0) {
             store.publish();

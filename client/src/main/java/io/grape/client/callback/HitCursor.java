@@ -120,12 +120,9 @@ public final class HitCursor {
         return reply.scanned();
     }
 
-    /**
-     * Returns whether the hits are guaranteed to be the true nearest neighbors. Replies from older nodes that omit
-     * this flag are always exact.
-     */
+    /** Returns whether the hits are guaranteed to be the true nearest neighbors. */
     public boolean exact() {
-        return reply.exact() != BooleanType.FALSE;
+        return reply.exact() == BooleanType.TRUE;
     }
 
     /** Returns the candidate list size of the graph search, or 0 if the graph index was not used. */

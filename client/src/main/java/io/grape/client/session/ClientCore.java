@@ -353,11 +353,6 @@ public final class ClientCore implements AutoCloseable {
         return view.maxMessageLength();
     }
 
-    /** Returns the highest feature version that a node has reported as active, or 0 if none has reported yet. */
-    public int featureVersion() {
-        return view.featureVersion();
-    }
-
     /** Returns the maximum number of points per write. */
     public int maxBatchPoints() {
         return view.maxBatchPoints();

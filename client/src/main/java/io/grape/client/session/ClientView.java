@@ -1,6 +1,5 @@
 package io.grape.client.session;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.shards.ShardTable;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ final class ClientView {
     private volatile List<Integer> memberIds = List.of();
     private volatile Map<Integer, String> memberEndpoints = Map.of();
     private volatile boolean isTerminated;
-    private volatile int featureVersion = FeatureVersion.UNKNOWN;
 
     void limits(int messageLength, int batchPoints) {
         maxMessageLength = messageLength;
@@ -82,16 +80,5 @@ final class ClientView {
 
     List<Integer> memberIds() {
         return memberIds;
-    }
-
-    /** A cluster never lowers its version, so a lower one comes from a lagging node. Called on the polling thread. */
-    void onFeatureVersion(int active) {
-        if (active > featureVersion) {
-            featureVersion = active;
-        }
-    }
-
-    int featureVersion() {
-        return featureVersion;
     }
 }

@@ -3,7 +3,6 @@ package io.grape.client.session;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.platform.HotPath;
@@ -60,18 +59,15 @@ final class NodeSession {
     private final SessionMessages messages;
     private final LongSupplier knownEpoch;
     private final long attemptTimeoutNs;
-    private final MessageAssembler ownAssembler =
+    private final MessageAssembler assembler =
             new MessageAssembler(MessageLimits.MAX_REPLY_BYTES, new MemoryBudget(MessageLimits.MAX_REPLY_BYTES));
-    private final boolean requestsSharing;
-    private final LegacyKeySessions keySessions;
+    /** Whether the node verifies the key of each request. */
+    private final boolean isShared;
     /** The key of the latest connection attempt. */
     private Credential credential;
 
     /** The key of the next attempt, or null if a shared session waits for a request to bring one. */
     private @Nullable Credential nextCredential;
-
-    /** Whether the node has confirmed that it verifies the key of each request. */
-    private boolean isShared;
 
     private State state = State.BACKING_OFF;
     private int nodeId = LeaderTracker.UNKNOWN;
@@ -109,10 +105,9 @@ final class NodeSession {
         this.link = network.open(endpoint);
         this.messages = messages;
         this.attemptTimeoutNs = config.attemptTimeoutNs();
-        this.requestsSharing = config.isShared();
+        this.isShared = config.isShared();
         this.credential = new Credential(config.credentials(), 0);
         this.nextCredential = credential;
-        this.keySessions = new LegacyKeySessions(link, messages);
         this.stateDeadlineNs = nowNs;
         this.lastFragmentNs = nowNs - attemptTimeoutNs;
     }
@@ -150,7 +145,7 @@ final class NodeSession {
         if (nowNs - nextOfferNs < 0) {
             return 0;
         }
-        int length = messages.connect(connectCorrelationId, credential, requestsSharing);
+        int length = messages.connect(connectCorrelationId, credential, isShared);
         if (link.offer(messages.buffer, 0, length) != SendOutcome.SENT) {
             return 0;
         }
@@ -227,7 +222,6 @@ final class NodeSession {
         nodeId = event.nodeId();
         maxMessageLength = event.maxMessageLength();
         maxBatchPoints = event.maxBatchPoints();
-        isShared = event.isShared() == BooleanType.TRUE;
         lastReceivedNs = nowNs;
         nextPingNs = nowNs + PING_INTERVAL_NS;
         portUnreachableCountAtOpen = link.portUnreachableCount();
@@ -238,7 +232,7 @@ final class NodeSession {
 
     /** Records and returns the key that the node has rejected. A shared session then waits for {@link #connectWith}. */
     Credential onCredentialRejected() {
-        nextCredential = requestsSharing ? null : credential;
+        nextCredential = isShared ? null : credential;
         credential.failedConnects++;
         return credential;
     }
@@ -266,9 +260,7 @@ final class NodeSession {
 
     /** Adds a fragment, and passes a complete reply to the consumer. Returns false if it is from another node. */
     boolean onFragment(FragmentDecoder fragment, long nowNs, Consumer<DirectBuffer> consumer) {
-        MessageAssembler assembler =
-                fragment.sessionId() == sessionId ? ownAssembler : keySessions.onReceived(fragment.sessionId(), nowNs);
-        if (assembler == null) {
+        if (fragment.sessionId() != sessionId) {
             return false;
         }
         lastReceivedNs = nowNs;
@@ -304,18 +296,6 @@ final class NodeSession {
         return nowNs - lastReceivedNs > attemptTimeoutNs;
     }
 
-    /** Returns the id of a session that gives a request the rights of its key, or {@link #NULL_SESSION_ID} for now. */
-    @HotPath
-    long sessionIdFor(RequestSlot slot, long nowNs) {
-        return slot.credential == null || isShared
-                ? sessionId
-                : keySessions.sessionId(slot.credential, slot.attemptSessionId, nowNs);
-    }
-
-    LegacyKeySessions keySessions() {
-        return keySessions;
-    }
-
     @HotPath
     SendOutcome offer(RequestSlot slot) {
         // Requests must not overtake a fragmented one.
@@ -342,7 +322,6 @@ final class NodeSession {
                     next,
                     reason);
             state = next;
-            keySessions.closeAll();
         }
     }
 

@@ -62,7 +62,7 @@ final class ReplyAdapter implements MessageHandler {
     @HotPath
     public boolean onMessage(DirectBuffer buffer, int offset, int length, int aeronSessionId) {
         if (FrameValidator.validate(buffer, offset, length) != ErrorCode.OK) {
-            malformedReplies.getAndIncrement();
+            onInvalidFrame(buffer, offset, length);
             return true;
         }
         header.wrap(buffer, offset);
@@ -75,16 +75,23 @@ final class ReplyAdapter implements MessageHandler {
             case ErrorReplyDecoder.TEMPLATE_ID -> onError(buffer, offset);
             case SessionEventDecoder.TEMPLATE_ID -> {
                 sessionEvent.wrapAndApplyHeader(buffer, offset, header);
-                int groupId = sessionEvent.groupId();
-                requests.onKnownIndex(
-                        groupId == SessionEventDecoder.groupIdNullValue() ? LeaderCache.METADATA_GROUP : groupId,
-                        sessionEvent.commitIndex());
-                sessions.onFeatureVersion(sessionEvent.featureVersion());
+                requests.onKnownIndex(sessionEvent.groupId(), sessionEvent.commitIndex());
                 sessions.onEvent(sessionEvent, nowNs);
             }
             default -> onOperationReply(templateId, buffer, offset, length);
         }
         return true;
+    }
+
+    private void onInvalidFrame(DirectBuffer buffer, int offset, int length) {
+        malformedReplies.getAndIncrement();
+        // In every release, a SessionEvent starts with the correlation id.
+        if (FrameValidator.isFromOlderRelease(buffer, offset, length)
+                && header.wrap(buffer, offset).templateId() == SessionEventDecoder.TEMPLATE_ID
+                && length >= MessageHeaderDecoder.ENCODED_LENGTH + Long.BYTES) {
+            sessions.onOlderNode(
+                    sessionEvent.wrapAndApplyHeader(buffer, offset, header).correlationId(), nowNs);
+        }
     }
 
     @HotPath
@@ -117,7 +124,6 @@ final class ReplyAdapter implements MessageHandler {
     private void onStatus(DirectBuffer buffer, int offset, int length) {
         statusReply.wrapAndApplyHeader(buffer, offset, header);
         requests.onKnownIndex(statusReply.groupId(), statusReply.appliedIndex());
-        sessions.onFeatureVersion(statusReply.activeFeatureVersion());
         if (statusReply.groupId() == LeaderCache.METADATA_GROUP) {
             sessions.onStatus(
                     statusReply.sessionId(),

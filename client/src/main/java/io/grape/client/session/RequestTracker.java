@@ -201,7 +201,6 @@ final class RequestTracker implements SessionPool.Listener {
     /** Returns 1 if the request was sent or completed, or 0 if it must wait. */
     private int trySend(RequestSlot slot) {
         if (config.isShared() && slot.credential == null) {
-            // A node of release 0.2.0 would grant it the rights of the key that opened the session.
             fail(slot, ErrorCode.AUTHENTICATION_FAILED, "a shared client has no API key; call withCredentials first");
             return 1;
         }
@@ -216,10 +215,7 @@ final class RequestTracker implements SessionPool.Listener {
             fail(slot, ErrorCode.MESSAGE_TOO_LARGE, tooLongMessage(slot, session.maxMessageLength()));
             return 1;
         }
-        long sessionId = session.sessionIdFor(slot, nowNs);
-        if (sessionId == NodeSession.NULL_SESSION_ID) {
-            return 0;
-        }
+        long sessionId = session.sessionId();
         RequestFields.putLong(slot.buffer, RequestField.SESSION_ID, sessionId);
         RequestFields.putInt(slot.buffer, RequestField.GROUP_ID, slot.groupId);
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(slot.deadlineNs - nowNs) + 1;
@@ -475,16 +471,6 @@ final class RequestTracker implements SessionPool.Listener {
             }
         }
         return best;
-    }
-
-    @Override
-    public boolean isInUse(long sessionId) {
-        for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
-            if (slot.attemptSessionId == sessionId) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Checks deadlines, cancellations and attempt timeouts. Called about once per millisecond. */

@@ -1,6 +1,5 @@
 package io.grape.client.session;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FragmentDecoder;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +43,6 @@ final class SessionPool {
         /** Returns the key of an unfinished request that is most likely to open a session, or null if there is none. */
         @Nullable
         Credential bestCredential();
-
-        /** Returns whether the latest attempt of an unfinished request was sent on a session. */
-        boolean isInUse(long sessionId);
     }
 
     private final SessionConfig config;
@@ -60,7 +55,6 @@ final class SessionPool {
     private final ReplicaSelector selector = new ReplicaSelector(sessions);
     private final Int2ObjectHashMap<String> members = new Int2ObjectHashMap<>();
     private @Nullable Listener listener;
-    private final LongPredicate isInUse = this::isInUse;
     private long nextProbeNs;
     private boolean isStarted;
 
@@ -96,10 +90,6 @@ final class SessionPool {
         sessions.add(new NodeSession(endpoint, network, messages, this::knownEpoch, config, nowNs));
     }
 
-    private boolean isInUse(long sessionId) {
-        return listener != null && listener.isInUse(sessionId);
-    }
-
     private long knownEpoch() {
         ShardTable table = view.table();
         return table == null ? NO_TABLE : table.epoch();
@@ -116,7 +106,6 @@ final class SessionPool {
             if (config.isShared() && session.state() == NodeSession.State.BACKING_OFF) {
                 chooseCredential(session);
             }
-            session.keySessions().doWork(nowNs, correlationIds, isInUse);
             int sessionWork = session.doWork(nowNs, correlationIds.next(0));
             work += sessionWork + session.doSendWork(nowNs);
             if (session.state() == NodeSession.State.BACKING_OFF) {
@@ -187,12 +176,6 @@ final class SessionPool {
     }
 
     void onEvent(SessionEventDecoder event, long nowNs) {
-        for (int i = 0; i < sessions.size(); i++) {
-            Credential rejected = sessions.get(i).keySessions().onEvent(event);
-            if (rejected != null && listener != null) {
-                listener.onCredentialRejected(sessions.get(i), rejected);
-            }
-        }
         switch (event.status()) {
             case OPEN -> onOpen(event, nowNs);
             case REJECTED -> onRejected(event, nowNs);
@@ -208,7 +191,7 @@ final class SessionPool {
                     session.recordActivity(nowNs);
                     int leaderNodeId = event.leaderNodeId();
                     long leaderTerm = event.leaderTerm();
-                    int groupId = groupOf(event);
+                    int groupId = event.groupId();
                     updateMembers(event, nowNs);
                     onLeaderHint(groupId, leaderNodeId, leaderTerm);
                 }
@@ -217,10 +200,15 @@ final class SessionPool {
         }
     }
 
-    /** Older nodes have only one group and omit its id. */
-    private static int groupOf(SessionEventDecoder event) {
-        int groupId = event.groupId();
-        return groupId == SessionEventDecoder.groupIdNullValue() ? LeaderCache.METADATA_GROUP : groupId;
+    /** Fails a connection attempt that a node answered with an unsupported schema version. */
+    void onOlderNode(long correlationId, long nowNs) {
+        NodeSession session = byCorrelation(correlationId);
+        if (session != null) {
+            String message = "the node at " + session.endpoint()
+                    + " runs a Grape release before 0.4.0, which this client does not support;"
+                    + " use a client from the same release as the node";
+            reject(session, ErrorCode.UNSUPPORTED_VERSION, message, nowNs);
+        }
     }
 
     private void onOpen(SessionEventDecoder event, long nowNs) {
@@ -263,7 +251,10 @@ final class SessionPool {
         }
         ErrorCode code = event.code();
         updateMembers(event, nowNs);
-        String message = event.text();
+        reject(session, code, event.text(), nowNs);
+    }
+
+    private void reject(NodeSession session, ErrorCode code, String message, long nowNs) {
         LOG.warn("Session rejected: endpoint={} code={} reason={}", session.endpoint(), code, message);
         suspend(session, nowNs, "rejected");
         if (code == ErrorCode.AUTHENTICATION_FAILED && listener != null) {
@@ -332,7 +323,7 @@ final class SessionPool {
     void recordActivity(long sessionId, long nowNs) {
         for (int i = 0; i < sessions.size(); i++) {
             NodeSession session = sessions.get(i);
-            if (session.sessionId() == sessionId || session.keySessions().onReceived(sessionId, nowNs) != null) {
+            if (session.sessionId() == sessionId) {
                 session.recordActivity(nowNs);
             }
         }
@@ -369,10 +360,6 @@ final class SessionPool {
         if (listener != null) {
             listener.onLeaderChanged(groupId);
         }
-    }
-
-    void onFeatureVersion(int active) {
-        view.onFeatureVersion(active);
     }
 
     /** Installs a shard table if it is newer than the current one. */
@@ -435,9 +422,7 @@ final class SessionPool {
     /** See {@link ReplicaSelector#acquire}. Also returns null if the client has no choice of replica. */
     ReplicaSelector.@Nullable Replica acquireReplica(int groupId, @Nullable NodeSession overloaded, long nowNs) {
         ShardTable table = view.table();
-        return table == null || config.pinned() || view.featureVersion() < FeatureVersion.RELEASE_0_3
-                ? null
-                : selector.acquire(table, groupId, overloaded, nowNs);
+        return table == null || config.pinned() ? null : selector.acquire(table, groupId, overloaded, nowNs);
     }
 
     /** Returns the first open session in creation order, or null. */

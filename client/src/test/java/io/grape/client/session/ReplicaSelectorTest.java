@@ -3,7 +3,6 @@ package io.grape.client.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.Request;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
@@ -20,21 +19,20 @@ class ReplicaSelectorTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private SimulatedClient client;
 
-    private void connect(String endpoint, int featureVersion, Integer... members) {
+    private void connect(String endpoint, Integer... members) {
         cluster.elect(2);
         cluster.followersServeReads = true;
         client = new SimulatedClient(
                 cluster, new SessionConfig(List.of(endpoint), 99, 1, 2_000 * MS, 8, false, new byte[0]));
         client.groupId = 1;
         client.run(10 * MS);
-        client.sessions.onFeatureVersion(featureVersion);
         client.sessions.onTable(
                 new ShardTable(1, new short[] {1}, new long[] {1}, List.of(new ShardGroup(1, 2, List.of(members)))));
         client.sessions.onLeaderHint(1, 2, 1);
     }
 
     private void connect(String endpoint) {
-        connect(endpoint, FeatureVersion.LATEST, 1, 2, 3);
+        connect(endpoint, 1, 2, 3);
     }
 
     /** Runs reads one at a time, each with less than the attempt timeout, and returns the node of every attempt. */
@@ -52,14 +50,8 @@ class ReplicaSelectorTest {
 
     @Test
     void readsRotateAmongTheMembersOfTheGroup() {
-        connect(REMOTE, FeatureVersion.LATEST, 2, 3);
+        connect(REMOTE, 2, 3);
         assertThat(read(4)).containsExactlyInAnyOrder(2, 3, 2, 3);
-    }
-
-    @Test
-    void readsGoToTheLeaderUntilEveryNodeIsUpgraded() {
-        connect(REMOTE, FeatureVersion.MAINTENANCE, 1, 2, 3);
-        assertThat(read(4)).containsOnly(2);
     }
 
     @ParameterizedTest

@@ -37,8 +37,6 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NoOpIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a shared client in virtual time against a node of this release or of 0.2.0. Keys are numbers. */
 class SharedSessionTest {
@@ -62,8 +60,6 @@ class SharedSessionTest {
         final Set<Integer> throttled = new HashSet<>();
         final Queue<byte[]> replies = new ArrayDeque<>();
         final MessageHeaderDecoder header = new MessageHeaderDecoder();
-        boolean isLegacy;
-        int sessionLimit = 256;
         int peakSessions;
         int links;
         long lastSessionId;
@@ -82,7 +78,6 @@ class SharedSessionTest {
             } else if (keyBySession.containsKey(sessionId)) {
                 switch (templateId) {
                     case SessionCredentialsDecoder.TEMPLATE_ID -> {
-                        assertThat(isLegacy).isFalse();
                         new SessionCredentialsDecoder()
                                 .wrapAndApplyHeader(buffer, 0, header)
                                 .wrapCredentials(key);
@@ -103,7 +98,7 @@ class SharedSessionTest {
         private void onConnect(long correlationId, int key) {
             if (revoked.contains(key)) {
                 event(correlationId, ++lastSessionId, SessionStatus.REJECTED, ErrorCode.AUTHENTICATION_FAILED);
-            } else if (keyBySession.size() < sessionLimit) {
+            } else {
                 keyBySession.put(++lastSessionId, key);
                 peakSessions = Math.max(peakSessions, keyBySession.size());
                 event(correlationId, lastSessionId, SessionStatus.OPEN, ErrorCode.OK);
@@ -111,7 +106,7 @@ class SharedSessionTest {
         }
 
         private byte[] onWrite(long sessionId, long correlationId) {
-            int key = isLegacy ? keyBySession.get(sessionId) : nextKey;
+            int key = nextKey;
             nextKey = null;
             if (revoked.contains(key)) {
                 return ReplyFrames.error(sessionId, correlationId, ErrorCode.AUTHENTICATION_FAILED, -1, 1, "");
@@ -126,7 +121,7 @@ class SharedSessionTest {
                     new ReplyFrames.Event(correlationId, sessionId, 1, 1, 1), status, code, Map.of(), "");
             new SessionEventEncoder()
                     .wrap(new UnsafeBuffer(frame), MessageHeaderEncoder.ENCODED_LENGTH)
-                    .isShared(isLegacy ? BooleanType.FALSE : BooleanType.TRUE);
+                    .isShared(BooleanType.TRUE);
             replies.add(frame);
         }
 
@@ -159,30 +154,25 @@ class SharedSessionTest {
         public void close() {}
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void thousandKeysKeepTheirOwnRightsOnOneConnection(boolean isLegacy) {
-        node.isLegacy = isLegacy;
+    @Test
+    void thousandKeysKeepTheirOwnRightsOnOneConnection() {
         assertServed(0, 1000, 200);
         assertThat(node.links).isOne();
-        assertThat(node.peakSessions).isEqualTo(isLegacy ? 1 + LegacyKeySessions.MAX_SESSIONS : 1);
+        assertThat(node.peakSessions).isOne();
         run(6000);
         assertThat(node.keyBySession).hasSize(1);
     }
 
     @Test
-    void requestsKeepTheirRightsAcrossRollbackAndUpgrade() {
-        for (boolean isLegacy : List.of(false, true, true, false)) {
-            node.isLegacy = isLegacy;
+    void requestsKeepTheirRightsAcrossRestartsOfTheNode() {
+        for (int start = 0; start < 2; start++) {
             node.keyBySession.clear();
             assertServed(1, 50, 3000);
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void revokedKeysDoNotLockOutOthers(boolean isLegacy) {
-        node.isLegacy = isLegacy;
+    @Test
+    void revokedKeysDoNotLockOutOthers() {
         assertServed(0, 2, 10);
         node.revoked.addAll(List.of(0, 1));
         node.closeSessions();
@@ -203,18 +193,10 @@ class SharedSessionTest {
     }
 
     @Test
-    void requestWithoutAKeyNeverUsesTheKeyThatOpenedALegacySession() {
-        node.isLegacy = true;
+    void requestWithoutAKeyNeverUsesTheKeyThatOpenedTheSession() {
         Outcome outcome = submit(null);
         run(10);
         assertThat(outcome.code).isEqualTo(ErrorCode.AUTHENTICATION_FAILED);
-    }
-
-    @Test
-    void keysTakeTurnsAtTheSessionLimitOfALegacyNode() {
-        node.isLegacy = true;
-        node.sessionLimit = 5;
-        assertServed(0, 12, 2000);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.grape.model.json;
 
 import io.grape.model.PayloadPath;
-import io.grape.model.TextAnalysis;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
@@ -30,12 +29,6 @@ public final class CatalogCodec {
         ObjectNode ids = tree.putObject("columns");
         schema.columns().forEach(column -> ids.put(column.name(), column.id()));
         ObjectNode body = SchemaCodec.encode(schema);
-        // Replicas of release 0.2.0 must arrive at the same bytes.
-        body.path("payload_schema").forEach(index -> {
-            if (index.path(SchemaCodec.ANALYSIS_VERSION).asInt(0) == TextAnalysis.ORIGINAL_VERSION) {
-                ((ObjectNode) index).remove(SchemaCodec.ANALYSIS_VERSION);
-            }
-        });
         return Trees.toJson(tree.set("schema", body)).getBytes(StandardCharsets.UTF_8);
     }
 

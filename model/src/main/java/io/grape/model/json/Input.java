@@ -169,14 +169,6 @@ public final class Input {
         }
         return key;
     }
-    /** Returns this String, Long or Boolean. */
-    public Object scalar() {
-        if (isLong()) {
-            return integer();
-        }
-        require(node.isString() || node.isBoolean(), "a string, a 64-bit integer or a boolean");
-        return node.isString() ? string() : bool();
-    }
     /** Parses this string as a payload path. */
     public PayloadPath path() {
         return PayloadPath.parse(string());

@@ -23,10 +23,8 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The syntax of collection definitions. Grape adds the members {@code default_ef}, {@code expiry_field}, {@code payload_schema} and {@code analysis_version}. */
+/** The syntax of collection definitions. Grape adds the members {@code default_ef}, {@code expiry_field} and {@code payload_schema}. */
 public final class SchemaCodec {
-    /** The member of a text index that holds {@link TextAnalysis#version()}. */
-    public static final String ANALYSIS_VERSION = "analysis_version";
 
     private static final Map<Metric, String> DISTANCES = Map.of(
             Metric.COSINE, "Cosine", Metric.DOT, "Dot", Metric.EUCLIDEAN, "Euclid", Metric.MANHATTAN, "Manhattan");
@@ -166,9 +164,7 @@ public final class SchemaCodec {
     public static ObjectNode encodeIndex(PayloadIndex index) {
         ObjectNode tree = copyOptions(index.options(), INDEX_OPTIONS).set("type", Trees.scalar(index.type()));
         return index.type() == IndexType.TEXT
-                ? tree.setAll(TextCodec.encode(index.analysis()))
-                        .put("phrase_matching", index.phraseMatching())
-                        .put(ANALYSIS_VERSION, index.analysis().version())
+                ? tree.setAll(TextCodec.encode(index.analysis())).put("phrase_matching", index.phraseMatching())
                 : tree;
     }
 
@@ -272,8 +268,7 @@ public final class SchemaCodec {
         }
         return new PayloadIndex(
                 in.get("type").constant(IndexType.class),
-                TextCodec.analysis(in, TextAnalysis.DEFAULT)
-                        .version(in.get(ANALYSIS_VERSION).or(TextAnalysis.UNICODE_VERSION, Input::count)),
+                TextCodec.analysis(in, TextAnalysis.DEFAULT),
                 in.get("phrase_matching").or(false, Input::bool),
                 options(in, INDEX_OPTIONS));
     }

@@ -69,8 +69,7 @@ final class TextCodec {
                 in.get("max_token_len").or(base.maxTokenLength(), Input::count),
                 stopwords.or(base.stopwordLanguages(), TextCodec::stopwordLanguages),
                 stopwords.has("custom") ? stopwords.get("custom").list(Input::string) : base.stopwords(),
-                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer(),
-                base.version());
+                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer());
     }
 
     private static List<String> stopwordLanguages(Input in) {

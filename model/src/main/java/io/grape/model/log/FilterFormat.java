@@ -1,7 +1,5 @@
 package io.grape.model.log;
 
-import io.grape.codecs.FeatureVersion;
-import io.grape.model.Checks;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.ModelException;
@@ -19,51 +17,32 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads the filters in log entries. */
 final class FilterFormat {
-    private static final int MAX_LEGACY_CONDITIONS = 10_000;
+    private FilterFormat() {}
 
-    /** Whether filters are limited to the size, the signed integers and the datetime forms of release 0.2.0. */
-    private final boolean isLegacy;
-
-    FilterFormat(int featureVersion) {
-        isLegacy = featureVersion < FeatureVersion.RELEASE_0_3;
-    }
-
-    Filter filter(Input in) {
+    static Filter filter(Input in) {
         return in.isPresent() ? clauses(in) : Filter.all();
     }
 
-    private Filter clauses(Input in) {
+    private static Filter clauses(Input in) {
         in.allowOnly("must", "should", "must_not", "min_should");
-        List<Filter> all = new ArrayList<>(in.get("must").oneOrMany(this::condition));
-        List<Filter> should = in.get("should").oneOrMany(this::condition);
+        List<Filter> all = new ArrayList<>(in.get("must").oneOrMany(FilterFormat::condition));
+        List<Filter> should = in.get("should").oneOrMany(FilterFormat::condition);
         if (!should.isEmpty()) {
-            all.add(limited(Filter.anyOf(should)));
+            all.add(Filter.anyOf(should));
         }
-        List<Filter> mustNot = in.get("must_not").oneOrMany(this::condition);
+        List<Filter> mustNot = in.get("must_not").oneOrMany(FilterFormat::condition);
         if (!mustNot.isEmpty()) {
-            all.add(limited(Filter.not(Filter.anyOf(mustNot))));
+            all.add(Filter.not(Filter.anyOf(mustNot)));
         }
         Input some = in.get("min_should");
         if (some.isPresent()) {
-            all.add(limited(new Filter.AtLeast(
-                    some.get("min_count").count(), some.get("conditions").list(this::condition))));
+            all.add(new Filter.AtLeast(
+                    some.get("min_count").count(), some.get("conditions").list(FilterFormat::condition)));
         }
-        return limited(Filter.allOf(all));
+        return Filter.allOf(all);
     }
 
-    /** Release 0.2.0 checks each combination as it is built, which decides between this error and a later one. */
-    private Filter limited(Filter filter) {
-        if (isLegacy) {
-            Checks.range("number of conditions in a filter", size(filter), 1, MAX_LEGACY_CONDITIONS);
-        }
-        return filter;
-    }
-
-    private static int size(Filter filter) {
-        return 1 + filter.children().stream().mapToInt(FilterFormat::size).sum();
-    }
-
-    private Filter condition(Input in) {
+    private static Filter condition(Input in) {
         if (in.has("key")) {
             return field(in);
         }
@@ -81,12 +60,12 @@ final class FilterFormat {
                 Filter.slice(body.get("total").count(), body.get("index").count());
             case "is_empty" -> new Filter.IsEmpty(body.get("key").path());
             case "is_null" -> new Filter.IsNull(body.get("key").path(), false);
-            default -> limited(new Filter.Nested(body.get("key").path(), clauses(body.get("filter"))));
+            default -> new Filter.Nested(body.get("key").path(), clauses(body.get("filter")));
         };
     }
 
     /** Decodes a key with its tests, all of which must hold. */
-    private Filter field(Input in) {
+    private static Filter field(Input in) {
         in.allowOnly(
                 "key",
                 "match",
@@ -108,12 +87,12 @@ final class FilterFormat {
         return Filter.allOf(tests);
     }
 
-    private Filter test(PayloadPath path, String name, Input in) {
+    private static Filter test(PayloadPath path, String name, Input in) {
         return switch (name) {
             case "match" -> match(path, in);
             case "range" ->
                 in.node().valueStream().anyMatch(JsonNode::isString)
-                        ? new Filter.DatetimeRange(path, bounds(in, this::datetime))
+                        ? new Filter.DatetimeRange(path, bounds(in, FilterFormat::datetime))
                         : new Filter.Range(path, bounds(in, Input::exactNumber));
             case "values_count" -> new Filter.ValuesCount(path, bounds(in, Input::integer));
             case "geo_radius" ->
@@ -131,14 +110,14 @@ final class FilterFormat {
         };
     }
 
-    private Filter match(PayloadPath path, Input in) {
+    private static Filter match(PayloadPath path, Input in) {
         String kind = in.variant("value", "any", "except", "prefix", "text", "text_any", "phrase");
         Input operand = in.get(kind);
         Field field = new Field(path);
         return switch (kind) {
-            case "value" -> new Filter.Match(path, operand(operand));
-            case "any" -> field.in(operand.list(this::operand));
-            case "except" -> field.except(operand.list(this::operand));
+            case "value" -> new Filter.Match(path, operand.key());
+            case "any" -> field.in(operand.list(Input::key));
+            case "except" -> field.except(operand.list(Input::key));
             case "prefix" -> field.startsWith(operand.string());
             case "text" -> field.text(operand.string());
             case "text_any" -> field.textAny(operand.string());
@@ -146,12 +125,8 @@ final class FilterFormat {
         };
     }
 
-    private Object operand(Input in) {
-        return isLegacy ? in.scalar() : in.key();
-    }
-
-    private Instant datetime(Input in) {
-        return isLegacy ? Datetimes.parseLegacy(in.string()) : Datetimes.parse(in.string());
+    private static Instant datetime(Input in) {
+        return Datetimes.parse(in.string());
     }
 
     private static <T> Bounds<T> bounds(Input in, Function<Input, T> bound) {

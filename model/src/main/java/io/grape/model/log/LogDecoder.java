@@ -1,6 +1,5 @@
 package io.grape.model.log;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
 import io.grape.model.json.Input;
@@ -15,8 +14,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Decodes what the log stores. Each feature version accepts the syntax of the earlier ones. The result depends
- * only on the arguments, and invalid input causes a {@link ModelException}. Thread-safe.
+ * Decodes what the log stores. The result depends only on the arguments, and invalid input causes a {@link
+ * ModelException}. Thread-safe.
  */
 public final class LogDecoder {
     private static final int MAX_CBOR_TOKENS = 8 << 20;
@@ -26,28 +25,28 @@ public final class LogDecoder {
 
     private LogDecoder() {}
 
-    /** Decodes the CBOR body of an {@code Update} entry that was applied successfully, under any feature version. */
+    /** Decodes the CBOR body of an {@code Update} entry. */
     public static List<Update> updates(byte[] body) {
-        return updates(body, 0, body.length, FeatureVersion.LATEST);
+        return updates(body, 0, body.length);
     }
 
-    static List<Update> updates(byte[] bytes, int offset, int length, int featureVersion) {
-        return updates(CBOR.parse(bytes, offset, length, RequestReader::read), featureVersion);
+    static List<Update> updates(byte[] bytes, int offset, int length) {
+        return updates(CBOR.parse(bytes, offset, length, RequestReader::read));
     }
 
-    /** Decodes the parsed body of an {@code Update} entry under a {@link FeatureVersion}. */
-    public static List<Update> updates(JsonNode body, int featureVersion) {
-        return Input.of(body).list(new UpdateFormat(featureVersion)::update);
+    /** Decodes the parsed body of an {@code Update} entry. */
+    public static List<Update> updates(JsonNode body) {
+        return Input.of(body).list(UpdateFormat::update);
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */
-    public static CollectionSchema schema(String json, int featureVersion) {
-        return SchemaFormat.decode(parse(json), featureVersion);
+    public static CollectionSchema schema(String json) {
+        return SchemaFormat.decode(parse(json));
     }
 
     /** Decodes the changes of an {@code AlterCollection} entry. */
-    public static List<SchemaChange> schemaChanges(String json, int featureVersion) {
-        return Input.of(parse(json)).list(change -> SchemaFormat.change(change, featureVersion));
+    public static List<SchemaChange> schemaChanges(String json) {
+        return Input.of(parse(json)).list(SchemaFormat::change);
     }
 
     /** Decodes the actions of an {@code UpdateAliases} entry. */

@@ -22,10 +22,10 @@ final class PointFormat {
 
     private PointFormat() {}
 
-    static Point point(Input in, int featureVersion) {
+    static Point point(Input in) {
         return new Point(
                 id(in.get("id")),
-                vectors(in.get("vector", "vectors"), featureVersion),
+                vectors(in.get("vector", "vectors")),
                 in.get("payload").payloadOrEmpty());
     }
 
@@ -43,24 +43,20 @@ final class PointFormat {
         return PointId.of(uuid);
     }
 
-    static Map<String, Vector> vectors(Input in, int featureVersion) {
+    static Map<String, Vector> vectors(Input in) {
         // A vector may be named "model" or "text", but its value is never a string.
         boolean named = in.node().isObject() && !in.node().path("model").isString();
-        return named
-                ? in.members(value -> vector(value, featureVersion))
-                : Map.of(Vector.DEFAULT_NAME, vector(in, featureVersion));
+        return named ? in.members(PointFormat::vector) : Map.of(Vector.DEFAULT_NAME, vector(in));
     }
 
-    static Vector vector(Input in, int featureVersion) {
+    static Vector vector(Input in) {
         if (in.has("model") || in.has("text")) {
             String model = in.get("model").string();
             if (!model.equalsIgnoreCase(BM25_MODEL) && !model.equalsIgnoreCase("bm25")) {
                 throw ModelException.badRequest("model " + Checks.quote(model) + " is not supported; use " + BM25_MODEL
                         + " or compute the vector in the client");
             }
-            return new Vector.Text(
-                    in.get("text").string(),
-                    in.get("options").or(Bm25.DEFAULT, options -> TextFormat.bm25(options, featureVersion)));
+            return new Vector.Text(in.get("text").string(), in.get("options").or(Bm25.DEFAULT, TextFormat::bm25));
         }
         if (in.node().isObject()) {
             return Vector.sparse(indices(in.get("indices")), floats(in.get("values")));

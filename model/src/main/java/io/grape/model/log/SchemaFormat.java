@@ -1,7 +1,5 @@
 package io.grape.model.log;
 
-import io.grape.codecs.FeatureVersion;
-import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.TextAnalysis;
@@ -41,34 +39,32 @@ final class SchemaFormat {
             "hnsw_config",
             "wal_config",
             "optimizers_config",
-            "quantization_config");
+            "quantization_config",
+            "strict_mode_config");
     private static final List<String> VECTOR_OPTIONS =
             List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
-    private static final List<String> INDEX_OPTIONS =
-            List.of("is_tenant", "is_principal", "lookup", "range", "prefix", "on_disk", "memory", "enable_hnsw");
+    private static final List<String> INDEX_OPTIONS = List.of(
+            "is_tenant",
+            "is_principal",
+            "lookup",
+            "range",
+            "prefix",
+            "on_disk",
+            "memory",
+            "enable_hnsw",
+            PayloadIndex.EXPLICIT_DEFAULTS);
 
     private SchemaFormat() {}
 
     /** Decodes the body that creates a collection. */
-    static CollectionSchema decode(JsonNode tree, int featureVersion) {
-        return schema(tree, featureVersion, TextAnalysis.UNICODE_VERSION);
-    }
-
-    private static CollectionSchema schema(JsonNode tree, int featureVersion, int defaultAnalysisVersion) {
+    static CollectionSchema decode(JsonNode tree) {
         Input in = Input.of(tree);
         in.refuse("init_from", "copy the points with scroll and upsert");
-        if (featureVersion < FeatureVersion.RELEASE_0_3
-                && in.has("sharding_method")
-                && !in.get("sharding_method").is("auto")) {
-            throw ModelException.badRequest(
-                    "only sharding_method auto is supported; store the key in the payload and filter on it");
-        }
         Input vectors = in.get("vectors");
         boolean single = vectors.node().path("size").isNumber()
                 || vectors.node().path("distance").isString();
-        Map<String, VectorSpec> dense = single
-                ? Map.of(Vector.DEFAULT_NAME, dense(vectors, featureVersion))
-                : vectors.members(vector -> dense(vector, featureVersion));
+        Map<String, VectorSpec> dense =
+                single ? Map.of(Vector.DEFAULT_NAME, dense(vectors)) : vectors.members(SchemaFormat::dense);
         List<VectorColumn> columns = new ArrayList<>();
         for (Map<String, VectorSpec> specs :
                 List.of(dense, in.get("sparse_vectors").members(SchemaFormat::sparse))) {
@@ -76,7 +72,7 @@ final class SchemaFormat {
         }
         Map<PayloadPath, PayloadIndex> indexes = new HashMap<>();
         in.get("payload_schema")
-                .members(index -> index(index, featureVersion, defaultAnalysisVersion))
+                .members(SchemaFormat::index)
                 .forEach((path, index) -> indexes.put(PayloadPath.parse(path), index));
         CollectionSchema schema = new CollectionSchema(
                 0,
@@ -85,29 +81,22 @@ final class SchemaFormat {
                 indexes,
                 in.get("default_ef").or(0, Input::count),
                 in.get("metadata").payloadOrEmpty(),
-                collectionOptions(in, featureVersion),
+                options(in, COLLECTION_OPTIONS),
                 in.get("sharding_method").or(Sharding.BY_ID, SchemaFormat::sharding),
                 null);
-        // Release 0.2.0 ignores the member.
-        return featureVersion >= FeatureVersion.RELEASE_0_3 && in.has("expiry_field")
-                ? schema.withExpiry(in.get("expiry_field").string())
-                : schema;
+        return in.has("expiry_field") ? schema.withExpiry(in.get("expiry_field").string()) : schema;
     }
 
     /** Decodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
-    static VectorSpec decodeVector(JsonNode tree, int featureVersion) {
+    static VectorSpec decodeVector(JsonNode tree) {
         Input in = Input.of(tree);
-        return in.variant("dense", "sparse").equals("dense")
-                ? dense(in.get("dense"), featureVersion)
-                : sparse(in.get("sparse"));
+        return in.variant("dense", "sparse").equals("dense") ? dense(in.get("dense")) : sparse(in.get("sparse"));
     }
 
     /** Decodes {@code {field_name, field_schema}}. */
-    static SchemaChange.CreateIndex decodeCreateIndex(JsonNode tree, int featureVersion) {
+    static SchemaChange.CreateIndex decodeCreateIndex(JsonNode tree) {
         Input in = Input.of(tree);
-        return new SchemaChange.CreateIndex(
-                in.get("field_name").path(),
-                index(in.get("field_schema", "field_type"), featureVersion, TextAnalysis.UNICODE_VERSION));
+        return new SchemaChange.CreateIndex(in.get("field_name").path(), index(in.get("field_schema", "field_type")));
     }
 
     /** Decodes {@code {actions: [...]}}. */
@@ -135,16 +124,13 @@ final class SchemaFormat {
         return method.is("custom") ? Sharding.BY_KEY : Sharding.BY_ID;
     }
 
-    private static VectorSpec dense(Input in, int featureVersion) {
+    private static VectorSpec dense(Input in) {
         Input distance = in.get("distance");
         Metric metric = DISTANCES.entrySet().stream()
                 .filter(entry -> distance.is(entry.getValue()))
                 .findAny()
                 .orElseThrow(() -> distance.expected("one of Cosine, Dot, Euclid, Manhattan"))
                 .getKey();
-        if (featureVersion < FeatureVersion.RELEASE_0_3 && in.get("datatype").is("turbo4")) {
-            throw ModelException.badRequest("datatype turbo4 is not supported; use float32, float16 or uint8");
-        }
         boolean multi = in.has("multivector_config");
         if (multi) {
             Input comparator = in.get("multivector_config").get("comparator");
@@ -170,44 +156,15 @@ final class SchemaFormat {
         return modifier.is("idf");
     }
 
-    private static PayloadIndex index(Input in, int featureVersion, int defaultAnalysisVersion) {
-        PayloadIndex index = unversionedIndex(in, featureVersion);
-        if (index.type() != IndexType.TEXT) {
-            return index;
-        }
-        // Release 0.2.0 ignores the member.
-        int version = TextAnalysis.ORIGINAL_VERSION;
-        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
-            version = in.has("analysis_version") ? in.get("analysis_version").count() : defaultAnalysisVersion;
-        }
-        return new PayloadIndex(
-                index.type(), index.analysis().version(version), index.phraseMatching(), index.options());
-    }
-
-    private static PayloadIndex unversionedIndex(Input in, int featureVersion) {
+    private static PayloadIndex index(Input in) {
         if (!in.node().isObject()) {
             return PayloadIndex.of(in.constant(IndexType.class));
         }
-        ObjectNode options = options(in, INDEX_OPTIONS);
-        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
-            options.setAll(options(in, List.of(PayloadIndex.EXPLICIT_DEFAULTS)));
-        }
         return new PayloadIndex(
                 in.get("type").constant(IndexType.class),
-                TextFormat.analysis(in, TextAnalysis.DEFAULT, featureVersion),
+                TextFormat.analysis(in, TextAnalysis.DEFAULT),
                 in.get("phrase_matching").or(false, Input::bool),
-                options);
-    }
-
-    private static ObjectNode collectionOptions(Input in, int featureVersion) {
-        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
-            return options(in, COLLECTION_OPTIONS).setAll(options(in, List.of("strict_mode_config")));
-        }
-        Input strict = in.get("strict_mode_config");
-        if (strict.isPresent() && strict.get("enabled").or(false, Input::bool)) {
-            throw ModelException.badRequest("strict mode is not supported; remove strict_mode_config");
-        }
-        return options(in, COLLECTION_OPTIONS);
+                options(in, INDEX_OPTIONS));
     }
 
     private static ObjectNode options(Input in, List<String> names) {
@@ -225,8 +182,7 @@ final class SchemaFormat {
     /** Decodes a definition. */
     static CollectionDefinition decodeDefinition(JsonNode tree) {
         Input in = Input.of(tree);
-        CollectionSchema body =
-                schema(in.get("schema").node(), FeatureVersion.RELEASE_0_3, TextAnalysis.ORIGINAL_VERSION);
+        CollectionSchema body = decode(in.get("schema").node());
         List<VectorColumn> columns = body.columns().stream()
                 .map(column ->
                         new VectorColumn(in.get("columns").get(column.name()).count(), column.name(), column.spec()))
@@ -250,22 +206,18 @@ final class SchemaFormat {
                 in.get("revision").integer());
     }
 
-    static SchemaChange change(Input in, int featureVersion) {
+    static SchemaChange change(Input in) {
         return switch (in.get("change").string()) {
-            case "add_vector" ->
-                new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node(), featureVersion));
+            case "add_vector" -> new SchemaChange.AddVector(in.get("name").string(), decodeVector(in.node()));
             case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
             case "configure_vector" ->
                 new SchemaChange.ConfigureVector(
                         in.get("name").string(),
                         in.get("idf").orNull(Input::bool),
                         in.get("options").payload());
-            case "create_index" -> decodeCreateIndex(in.node(), featureVersion);
+            case "create_index" -> decodeCreateIndex(in.node());
             case "drop_index" -> new SchemaChange.DropIndex(in.get("field_name").path());
-            case "set_expiry" -> {
-                in.get("change").require(featureVersion >= FeatureVersion.RELEASE_0_3, "the name of a schema change");
-                yield new SchemaChange.SetExpiry(in.get("field_name").orNull(Input::path));
-            }
+            case "set_expiry" -> new SchemaChange.SetExpiry(in.get("field_name").orNull(Input::path));
             case "set_default_ef" -> new SchemaChange.SetDefaultEf(in.get("ef").count());
             case "set_metadata" ->
                 new SchemaChange.SetMetadata(in.get("members").payload());

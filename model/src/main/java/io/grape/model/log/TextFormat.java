@@ -1,8 +1,6 @@
 package io.grape.model.log;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
-import io.grape.model.ModelException;
 import io.grape.model.TextAnalysis;
 import io.grape.model.json.Input;
 import java.util.Locale;
@@ -12,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class TextFormat {
     private TextFormat() {}
 
-    static Bm25 bm25(Input in, int featureVersion) {
+    static Bm25 bm25(Input in) {
         Bm25 defaults = Bm25.DEFAULT;
         TextAnalysis base = in.get("language")
                 .or(
@@ -22,14 +20,10 @@ final class TextFormat {
                 in.get("k").or(defaults.k(), Input::float64),
                 in.get("b").or(defaults.b(), Input::float64),
                 in.get("avg_len").or(defaults.averageLength(), Input::float64),
-                analysis(in, base, featureVersion));
+                analysis(in, base));
     }
 
-    static TextAnalysis analysis(Input in, TextAnalysis base, int featureVersion) {
-        if (featureVersion < FeatureVersion.RELEASE_0_3 && in.get("tokenizer").is("multilingual")) {
-            throw ModelException.badRequest(
-                    "the multilingual tokenizer is not supported; use word, whitespace or prefix");
-        }
+    static TextAnalysis analysis(Input in, TextAnalysis base) {
         Input stopwords = in.get("stopwords");
         return new TextAnalysis(
                 in.get("tokenizer").or(base.tokenizer(), name -> name.constant(TextAnalysis.Tokenizer.class)),
@@ -41,8 +35,7 @@ final class TextFormat {
                         base.stopwordLanguages(),
                         set -> (set.node().isString() ? set : set.get("languages")).oneOrMany(TextFormat::language)),
                 stopwords.has("custom") ? stopwords.get("custom").list(Input::string) : base.stopwords(),
-                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer(),
-                base.version());
+                in.has("stemmer") ? stemmer(in.get("stemmer")) : base.stemmer());
     }
 
     private static @Nullable String stemmer(Input in) {

@@ -1,6 +1,5 @@
 package io.grape.model.log;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
@@ -20,17 +19,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the operations of an {@code Update} entry. */
 final class UpdateFormat {
-    private final FilterFormat filters;
-    private final int featureVersion;
+    private UpdateFormat() {}
 
-    UpdateFormat(int featureVersion) {
-        this.featureVersion = featureVersion;
-        filters = new FilterFormat(featureVersion);
-    }
-
-    Update update(Input tagged) {
-        boolean allowsKeys = featureVersion >= FeatureVersion.RELEASE_0_3;
-        String operation = allowsKeys && tagged.has("change_shard_key")
+    static Update update(Input tagged) {
+        String operation = tagged.has("change_shard_key")
                 ? "change_shard_key"
                 : tagged.variant(
                         "upsert",
@@ -44,14 +36,12 @@ final class UpdateFormat {
                         "increment",
                         "append");
         Input in = tagged.get(operation);
-        if (!allowsKeys) {
-            in.refuse("shard_key", "store the key in the payload and filter on it");
-        }
         Update update = switch (operation) {
             case "change_shard_key" -> in.get("action").constant(Update.KeyChange.class);
             case "upsert" -> upsert(in);
             case "update_vectors" ->
-                new Update.UpdateVectors(in.get("points").list(this::point), filters.filter(in.get("update_filter")));
+                new Update.UpdateVectors(
+                        in.get("points").list(PointFormat::point), FilterFormat.filter(in.get("update_filter")));
             case "delete" -> new Update.Delete(selector(in));
             case "set_payload" ->
                 new Update.SetPayload(
@@ -90,20 +80,20 @@ final class UpdateFormat {
         return ShardKey.of(number.longValue());
     }
 
-    private Update upsert(Input in) {
+    private static Update upsert(Input in) {
         List<Point> points = in.variant("points", "batch").equals("points")
-                ? in.get("points").list(this::point)
+                ? in.get("points").list(PointFormat::point)
                 : columns(in.get("batch"));
         return new Update.Upsert(
                 points,
                 in.get("update_mode").or(Update.Mode.UPSERT, mode -> mode.constant(Update.Mode.class)),
-                filters.filter(in.get("update_filter")));
+                FilterFormat.filter(in.get("update_filter")));
     }
 
-    private List<Point> columns(Input in) {
+    private static List<Point> columns(Input in) {
         List<PointId> ids = in.get("ids").list(PointFormat::id);
         Input vectors = in.get("vectors");
-        Function<Input, List<Vector>> vectorColumn = values -> column(values, ids.size(), this::vector);
+        Function<Input, List<Vector>> vectorColumn = values -> column(values, ids.size(), PointFormat::vector);
         Map<String, List<Vector>> named = vectors.node().isObject()
                 ? vectors.members(vectorColumn)
                 : Map.of(Vector.DEFAULT_NAME, vectorColumn.apply(vectors));
@@ -127,17 +117,9 @@ final class UpdateFormat {
         return values;
     }
 
-    private Selector selector(Input in) {
+    private static Selector selector(Input in) {
         return in.variant("points", "filter").equals("points")
                 ? Selector.ids(in.get("points").list(PointFormat::id))
-                : Selector.where(filters.filter(in.get("filter")));
-    }
-
-    private Point point(Input in) {
-        return PointFormat.point(in, featureVersion);
-    }
-
-    private Vector vector(Input in) {
-        return PointFormat.vector(in, featureVersion);
+                : Selector.where(FilterFormat.filter(in.get("filter")));
     }
 }

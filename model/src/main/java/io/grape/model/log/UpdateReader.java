@@ -10,7 +10,7 @@ public final class UpdateReader {
     private byte[] scratch = {};
 
     /** Decodes a body under the feature version at its entry's index. The result does not refer to the buffer. */
-    public List<Update> read(DirectBuffer body, int featureVersion) {
+    public List<Update> read(DirectBuffer body) {
         if (scratch.length == 0) {
             scratch = new byte[MessageLimits.PART_BYTES];
         }
@@ -19,6 +19,6 @@ public final class UpdateReader {
         // The body ends with the array, so that no parser can read on into the remains of an earlier entry.
         int offset = bytes.length - length;
         body.getBytes(0, bytes, offset, length);
-        return LogDecoder.updates(bytes, offset, length, featureVersion);
+        return LogDecoder.updates(bytes, offset, length);
     }
 }

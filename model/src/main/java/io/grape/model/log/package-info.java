@@ -2,7 +2,7 @@
  * Reads the bodies of log entries, and the definitions in checkpoints and backups. Start at
  * {@link io.grape.model.log.LogDecoder}.
  *
- * <p>The format began as the request syntax of release 0.2.0, so this package resembles {@code io.grape.model.json}. It is
+ * <p>The format is derived from the request syntax, so this package resembles {@code io.grape.model.json}. It is
  * separate on purpose. The request syntax may change freely. This package must accept what a release accepted, with the
  * same meaning, and reject what it rejected, with the same error code, because replicas record that code. Any other
  * behaviour must depend on the feature version at the entry's index. See ADR 12.

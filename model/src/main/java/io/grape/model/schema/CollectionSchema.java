@@ -148,17 +148,6 @@ public record CollectionSchema(
                 columns.stream().filter(column -> !column.name().equals(name)).toList());
     }
 
-    /** Returns a copy in which every vector has the datatype in which it is {@linkplain Datatype#stored stored}. */
-    public CollectionSchema withStoredDatatypes() {
-        List<VectorColumn> changed = new ArrayList<>();
-        for (VectorColumn column : columns) {
-            VectorSpec spec = column.spec();
-            changed.add(new VectorColumn(
-                    column.id(), column.name(), spec.datatype(spec.datatype().stored())));
-        }
-        return withColumns(changed);
-    }
-
     CollectionSchema withColumns(List<VectorColumn> changed) {
         return new CollectionSchema(
                 version, changed, nextColumnId, indexes, defaultEf, metadata, options, sharding, expiryField);

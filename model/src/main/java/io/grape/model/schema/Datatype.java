@@ -8,7 +8,7 @@ public enum Datatype {
     FLOAT16,
     /** One byte per component; values must be from 0 to 255, and fractions are truncated. */
     UINT8,
-    /** Qdrant's name for its four-bit format. Reported under this name, but stored as {@link #FLOAT16}. Needs feature version 3. */
+    /** Qdrant's name for its four-bit format. Reported under this name, but stored as {@link #FLOAT16}. */
     TURBO4;
 
     /** Returns the datatype that determines size and precision. */

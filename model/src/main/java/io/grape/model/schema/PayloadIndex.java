@@ -4,7 +4,6 @@ import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.TextAnalysis;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -44,19 +43,5 @@ public record PayloadIndex(IndexType type, TextAnalysis analysis, boolean phrase
         changed.remove(EXPLICIT_DEFAULTS);
         names.forEach(name -> changed.withArrayProperty(EXPLICIT_DEFAULTS).add(name));
         return new PayloadIndex(type, analysis, phraseMatching, changed);
-    }
-
-    /**
-     * Returns the index that results from creating this one in place of another. An application that creates its indexes
-     * on every start must not change what they match, so unchanged analysis options keep their older version.
-     */
-    public PayloadIndex replacing(@Nullable PayloadIndex existing) {
-        if (existing != null
-                && existing.type == type
-                && existing.analysis.version() < analysis.version()
-                && existing.analysis.version(analysis.version()).equals(analysis)) {
-            return new PayloadIndex(type, existing.analysis, phraseMatching, options);
-        }
-        return this;
     }
 }

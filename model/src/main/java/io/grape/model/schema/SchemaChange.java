@@ -52,12 +52,11 @@ public sealed interface SchemaChange {
                     .toList());
         }
     }
-    /** Creates a payload index, replacing any other on the same path; see {@link PayloadIndex#replacing}. */
+    /** Creates a payload index, replacing any other on the same path. */
     record CreateIndex(PayloadPath path, PayloadIndex index) implements SchemaChange {
         @Override
         public CollectionSchema applyTo(CollectionSchema schema) {
-            return schema.withIndex(
-                    path.toString(), index.replacing(schema.indexes().get(path)));
+            return schema.withIndex(path.toString(), index);
         }
     }
     /** Drops a payload index. */

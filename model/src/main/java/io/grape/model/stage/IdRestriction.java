@@ -16,7 +16,7 @@ public record IdRestriction(List<PointId> storedIds, boolean excludes) {
         storedIds = List.copyOf(storedIds);
     }
 
-    /** Returns the filter that is equivalent without custom sharding, which nodes of release 0.2 also apply. */
+    /** Returns the filter that is equivalent without custom sharding. */
     public Filter toFilter() {
         return excludes ? Filter.not(Filter.hasId(storedIds)) : Filter.hasId(storedIds);
     }

@@ -81,20 +81,6 @@ public final class Ranking {
         return (double) (mix(mix(mix(seed) ^ id.high()) ^ id.low()) >>> 11) * 0x1p-53;
     }
 
-    /**
-     * Returns whether a group may draw the priorities of a sample and return them as order values, instead of computing
-     * {@link #samplePriority} for every point. A client allows this with a 32-bit seed, which nodes of release 0.2 accept
-     * too. Clients of that release send 64 random bits, and ignore order values when they merge.
-     */
-    public static boolean allowsDrawnPriorities(long seed) {
-        return seed == (int) seed;
-    }
-
-    /** Converts a random number to a seed that {@link #allowsDrawnPriorities}. */
-    public static long sampleSeed(long random) {
-        return Long.hashCode(random);
-    }
-
     private static double priorityOf(StageHit hit, long seed) {
         Number drawn = hit.orderValue();
         return drawn != null ? drawn.doubleValue() : samplePriority(seed, hit.id());

@@ -49,12 +49,12 @@ public sealed interface Stage {
      * @param seed determines the order of a sample
      * @param groupBy path of the keys to return with each hit, or null
      * @param statistics the sum of all groups' statistics, or null
-     * @param grouping replaces the request's limit with a limit per key, or null; needs {@code groupBy} and feature
-     *     version 3. If it lists no keys, only the best hit of each returned key is guaranteed, unless the plan is exact.
-     * @param restriction limits the ranked points in addition to the filter, or null; needs feature version 3
+     * @param grouping replaces the request's limit with a limit per key, or null; needs {@code groupBy}.
+     *     If it lists no keys, only the best hit of each returned key is guaranteed, unless the plan is exact.
+     * @param restriction limits the ranked points in addition to the filter, or null
      * @param distinctIds whether a query in id order returns only the first of the points that share an id
      * @param isListing whether a query in id order lists the versions against which several pages are checked, and so
-     *     gets a larger page; needs feature version 3
+     *     gets a larger page
      */
     record Points(
             QueryRequest request,

@@ -71,7 +71,6 @@ public final class StageResultCodec {
             hit.vectors().forEach((name, vector) -> out.writeName(name).writeTree(PointCodec.encodeVector(vector)));
             out.writeEndObject();
             if (hit.keyedId() != null) {
-                // A client of release 0.2 rejects this as a group key, so it never takes a stored id for the point's.
                 out.writeBinary(hit.keyedId().toBytes());
             }
             hit.groupKeys().forEach(out::writePOJO);

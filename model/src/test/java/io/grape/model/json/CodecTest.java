@@ -10,7 +10,6 @@ import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Bm25;
 import io.grape.model.GeoPoint;
@@ -334,19 +333,15 @@ class CodecTest {
     }
 
     @Test
-    void turbo4AndExplicitDefaultsWaitForTheFeatureVersion() {
-        int older = FeatureVersion.RELEASE_0_3 - 1;
+    void turbo4AndExplicitDefaultsSurviveTheLog() {
         CollectionSchema turbo = CollectionSchema.empty()
                 .withVector("", VectorSpec.dense(1, Metric.DOT).datatype(Datatype.TURBO4));
         SCHEMA.check("{vectors: {size: 1, distance: 'Dot', datatype: 'turbo4'}}", turbo);
-        assertThatThrownBy(() -> LogDecoder.schema(CatalogCodec.encodeSchema(turbo), older))
-                .hasMessageContaining("turbo4 is not supported");
 
         PayloadIndex plain = PayloadIndex.of(IndexType.BOOL);
         CollectionSchema explicit = CollectionSchema.empty().withIndex("a", plain.explicitDefaults(List.of("type")));
         String entry = CatalogCodec.encodeSchema(explicit);
-        assertThat(LogDecoder.schema(entry, FeatureVersion.RELEASE_0_3)).isEqualTo(explicit);
-        assertThat(LogDecoder.schema(entry, older).indexes()).containsValue(plain);
+        assertThat(LogDecoder.schema(entry)).isEqualTo(explicit);
     }
 
     @Test
@@ -362,7 +357,7 @@ class CodecTest {
                         json(
                                 "{hnsw_config: {m: 8}, metadata: {x: null, y: 2}, default_ef: 9, sparse_vectors: {w: {modifier: 'idf'}}}")));
         new Syntax<List<SchemaChange>>(
-                        tree -> LogDecoder.schemaChanges(Trees.toJson(tree), FeatureVersion.LATEST),
+                        tree -> LogDecoder.schemaChanges(Trees.toJson(tree)),
                         list -> Trees.fromJson(CatalogCodec.encodeChanges(list)))
                 .check(CatalogCodec.encodeChanges(changes), changes);
         CollectionSchema schema = SchemaCodec.decode(
@@ -418,7 +413,6 @@ class CodecTest {
     schema | {vectors: {size: 1, distance: 'Dot', datatype: 'turbo2'}} | MALFORMED_REQUEST | turbo2
     schema | {vectors: {a: {size: 1, distance: 'Dot'}}, sparse_vectors: {a: {}}} | BAD_REQUEST | twice
     schema | {sparse_vectors: {'a/b': {}}} | VALIDATION_FAILED | "a/b"
-    schema | {payload_schema: {a: {type: 'text', tokenizer: 'multilingual', analysis_version: 1}}} | VALIDATION_FAILED | analysis_version
     schema | {sharding_method: 'other'} | MALFORMED_REQUEST | sharding_method
     schema | {strict_mode_config: {max_query_limit: 0}} | VALIDATION_FAILED | max_query_limit
     """)

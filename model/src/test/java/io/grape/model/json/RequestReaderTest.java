@@ -4,7 +4,6 @@ import static io.grape.platform.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Point;
 import io.grape.model.Vector;
@@ -157,11 +156,9 @@ class RequestReaderTest {
     }
 
     private void assertSameMeaning(byte[] body) {
-        assertThat(outcome(() -> entries.read(new UnsafeBuffer(body), FeatureVersion.LATEST), ModelException::code))
+        assertThat(outcome(() -> entries.read(new UnsafeBuffer(body)), ModelException::code))
                 .as(() -> HexFormat.of().formatHex(body))
-                .isEqualTo(outcome(
-                        () -> LogDecoder.updates(Trees.CBOR_PARSERS.parse(body), FeatureVersion.LATEST),
-                        ModelException::code));
+                .isEqualTo(outcome(() -> LogDecoder.updates(Trees.CBOR_PARSERS.parse(body)), ModelException::code));
     }
 
     private static Object outcome(Supplier<Object> decoder, Function<ModelException, Object> error) {

@@ -3,7 +3,6 @@ package io.grape.model.json;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.filter.Filter;
 import io.grape.model.log.LogDecoder;
@@ -76,8 +75,7 @@ record Syntax<T>(Function<JsonNode, T> decoder, Function<T, JsonNode> encoder) {
                 assertThat(LogDecoder.updates(Arrays.copyOf(body, length))).containsExactly(update);
             }
             case CollectionSchema schema ->
-                assertThat(LogDecoder.schema(CatalogCodec.encodeSchema(schema), FeatureVersion.LATEST))
-                        .isEqualTo(schema);
+                assertThat(LogDecoder.schema(CatalogCodec.encodeSchema(schema))).isEqualTo(schema);
             default -> {}
         }
     }

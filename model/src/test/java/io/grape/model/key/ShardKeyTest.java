@@ -4,7 +4,6 @@ import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -79,9 +78,6 @@ class ShardKeyTest {
             assertThat(LogDecoder.updates(body)).containsExactly(operation);
             assertThat(UpdateBatches.decode(body)).containsExactly(operation);
             assertThat(UpdateBatches.maxSize(operation)).isGreaterThanOrEqualTo(body.length);
-            assertThatThrownBy(() ->
-                            LogDecoder.updates(UpdateBatches.parse(body, 0, body.length), FeatureVersion.MAINTENANCE))
-                    .isInstanceOf(ModelException.class);
         }
     }
 

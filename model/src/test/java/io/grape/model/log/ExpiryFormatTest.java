@@ -1,9 +1,7 @@
 package io.grape.model.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.schema.CollectionDefinition;
@@ -16,20 +14,17 @@ class ExpiryFormatTest {
     private final CollectionSchema schema = CollectionSchema.empty().withExpiry("a.until");
 
     @Test
-    void settingIsIgnoredUntilItsFeatureVersionIsActive() {
+    void settingSurvivesTheLog() {
         String json = CatalogCodec.encodeSchema(schema);
-        assertThat(LogDecoder.schema(json, FeatureVersion.MAINTENANCE)).isEqualTo(schema.withoutExpiry());
-        assertThat(LogDecoder.schema(json, FeatureVersion.RELEASE_0_3)).isEqualTo(schema);
+        assertThat(LogDecoder.schema(json)).isEqualTo(schema);
     }
 
     @Test
-    void changeIsUnknownUntilItsFeatureVersionIsActive() {
+    void changesSurviveTheLog() {
         List<SchemaChange> changes =
                 List.of(new SchemaChange.SetExpiry(PayloadPath.parse("t")), new SchemaChange.SetExpiry(null));
         String json = CatalogCodec.encodeChanges(changes);
-        assertThatThrownBy(() -> LogDecoder.schemaChanges(json, FeatureVersion.MAINTENANCE))
-                .hasMessageContaining("the name of a schema change");
-        assertThat(LogDecoder.schemaChanges(json, FeatureVersion.RELEASE_0_3)).isEqualTo(changes);
+        assertThat(LogDecoder.schemaChanges(json)).isEqualTo(changes);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.grape.model.strict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.model.PointId;
 import io.grape.model.json.CatalogCodec;
@@ -74,12 +73,8 @@ class StrictRulesTest {
         CollectionSchema old = schema("max_timeout:7,sparse_config:{a:{max_length:1}}");
         String stored = CatalogCodec.encodeSchema(
                 SchemaCodec.decodeUpdate(patch).getFirst().applyTo(old));
-        assertThat(StrictMode.of(LogDecoder.schema(stored, FeatureVersion.RELEASE_0_3))
-                        .config()
-                        .toString())
+        assertThat(StrictMode.of(LogDecoder.schema(stored)).config().toString())
                 .contains("\"max_timeout\":7", "\"sparse_config\":{\"b\":{\"max_length\":2}}");
-        assertThatThrownBy(() -> LogDecoder.schema(stored, FeatureVersion.MAINTENANCE))
-                .hasMessageContaining("not supported");
     }
 
     @Test

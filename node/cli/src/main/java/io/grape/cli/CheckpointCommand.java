@@ -2,6 +2,7 @@ package io.grape.cli;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.DataDirectory;
 import io.grape.store.recovery.StoredCheckpoints;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +26,7 @@ final class CheckpointCommand extends BaseCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Verifies the checksum of every block. Exits with 1 if any block is corrupt.")
     int verify(@Parameters(paramLabel = "PATH", description = "Node data directory") Path path) {
+        DataDirectory.requireSupportedFormat(path);
         try {
             List<StoredCheckpoints.Summary> summaries = StoredCheckpoints.verify(path);
             out().println("OK: " + summarize(summaries));

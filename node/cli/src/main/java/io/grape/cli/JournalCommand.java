@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.node.DataDirectory;
 import io.grape.raft.journal.JournalInspector;
 import io.grape.raft.journal.JournalReport;
 import io.grape.raft.journal.JournalSet;
@@ -47,6 +48,8 @@ final class JournalCommand extends BaseCommand implements Runnable {
         if (!Files.isDirectory(directory)) {
             throw new ParameterException(spec.commandLine(), path + " is not a directory");
         }
+        DataDirectory.requireSupportedFormat(
+                directory.toAbsolutePath().resolve("..").normalize());
         return directory;
     }
 

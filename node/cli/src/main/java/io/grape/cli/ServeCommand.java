@@ -1,6 +1,7 @@
 package io.grape.cli;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.node.DataDirectory;
 import io.grape.node.EndpointGuard;
 import io.grape.node.WipedFounderCheck;
 import io.grape.node.config.ConfigPrinter;
@@ -170,6 +171,7 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
     /** Returns the node's configuration, after preparing an empty data directory to join or rejoin a cluster. */
     NodeConfig configure() {
         NodeConfig config = config();
+        DataDirectory.requireSupportedFormat(config.dataDirectory());
         if (!seeds.isEmpty() && !JoinedConfig.exists(config.dataDirectory())) {
             OptionRules.of(spec).noEffectIf(printConfig, "with --print-config before the node has joined", "--join");
             NodeConfigFile.checkJoinable(configFile, overrides());

@@ -20,7 +20,6 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
 import io.grape.model.PointId;
-import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.CatalogCodec;
@@ -34,7 +33,6 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
-import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
@@ -244,19 +242,6 @@ class BackupTest {
     }
 
     @Test
-    void textIndexesKeepTheirAnalysisVersions() throws IOException {
-        CollectionSchema schema = CollectionSchema.of(1, Metric.DOT)
-                .withIndex("old", PayloadIndex.text(TextAnalysis.DEFAULT.version(TextAnalysis.ORIGINAL_VERSION)))
-                .withIndex("new", IndexType.TEXT);
-        client.createCollection("texts", schema);
-        backUp();
-        dropAll();
-        cli(ExitCode.OK, "restore", directory, "--json", "-e", endpoint());
-        assertThat(client.collection("texts").schema().indexes()).isEqualTo(schema.indexes());
-    }
-
-    @Test
-    @Tag("extended")
     void laterBackupsStoreOnlyChangesAndSurvivePruning() throws IOException {
         CollectionClient points = fill("points", 0, 3000);
         Manifest first = backUp();
@@ -293,6 +278,7 @@ class BackupTest {
             }
         }
         String unidentified = repository().latest().id();
+        assertThat(cli(ExitCode.OK, "list", directory)).contains("not one instant");
         fill("points", 0, 20);
         Manifest old = backUp();
         assertThat(repository().latest().id()).isEqualTo(old.id());
@@ -560,22 +546,18 @@ class BackupTest {
     }
 
     @Test
-    void catalogChangesAreFollowedBelowFeatureVersion3() {
+    void catalogChangesAreFollowedWithAFullJournal() {
         CollectionClient points = fill("points", 0, 3000);
         points.addVector("extra", VectorSpec.dense(1, Metric.DOT));
         points.update(Update.updateVectors(Point.of(0).vector("extra", 1)));
-        fill("old", 0, 5);
         Manifest manifest = backUpUnpinned(onFirstChunk(() -> {
             points.dropVector("extra");
             points.rename("renamed");
-            fill("new", 0, 7);
-            client.dropCollection("old");
         }));
         assertThat(manifest.collections())
                 .extracting(entry -> entry.definition().name())
-                .containsExactly("renamed", "new");
+                .containsExactly("renamed");
         assertRestores(manifest, "renamed");
-        assertThat(cli(ExitCode.OK, "list", directory)).contains("not one instant");
     }
 
     @Test
@@ -638,7 +620,8 @@ class BackupTest {
             client.updateAliases(AliasAction.create("current", name));
         };
         switchAlias.run();
-        assertThatThrownBy(() -> backUpUnpinned(onEachChunk(switchAlias))).hasMessageContaining("'current'");
+        assertThatThrownBy(() -> backUpUnpinned(onEachChunk(switchAlias)))
+                .hasMessageContaining("cannot show one instant");
         assertThat(repository().listing().complete()).isEmpty();
     }
 
@@ -871,7 +854,7 @@ class BackupTest {
     }
 
     private static Manifest backUpUnpinned(BackupRepository repository) {
-        return writer(repository).create(false, BackupInfo.UNKNOWN_CLUSTER, null);
+        return backUpWithFullJournal(repository, Integer.MAX_VALUE);
     }
 
     private static BackupWriter writer(BackupRepository repository) {

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/how-to/upgrade.md} under load. Nodes with a capped feature version stand for the old release. */
+/** Follows {@code docs/how-to/upgrade.md} under load. A synthetic feature version stands for the next release. */
 @Timeout(120)
 @Tag("extended")
 class UpgradeRunbookTest {
-    private static final int OLD = FeatureVersion.INITIAL;
-    private static final int NEW = FeatureVersion.LATEST;
+    private static final int OLD = FeatureVersion.LATEST;
+    private static final int NEW = OLD + 1;
 
     private final AtomicLong acknowledged = new AtomicLong();
     private volatile boolean isStopping;
@@ -60,9 +60,7 @@ class UpgradeRunbookTest {
                 restart(nodes, client, 1, NEW);
                 restart(nodes, client, 2, NEW);
                 restart(nodes, client, 1, OLD);
-                awaitBlockedBy(points, "[1, 3]");
                 restart(nodes, client, 3, NEW);
-                awaitBlockedBy(points, "[1]");
                 ClusterStatus mixed = client.admin().status();
                 assertThat(mixed.groups()).allMatch(group -> group.featureVersion() == OLD);
                 assertThat(mixed.nodes())
@@ -76,7 +74,6 @@ class UpgradeRunbookTest {
                                 .flatMap(group -> group.replicas().stream())
                                 .allMatch(replica -> replica.activeFeatureVersion() == NEW));
                 assertThat(runbook.runNext(localize)).contains("feature version " + NEW);
-                points.compact();
                 assertRefusesOldRelease(nodes, client);
 
                 isStopping = true;
@@ -129,15 +126,5 @@ class UpgradeRunbookTest {
         long target = acknowledged.get() + 20;
         Wait.until("more writes", () -> load.isDone() || acknowledged.get() >= target);
         assertThat(load).isNotDone();
-    }
-
-    private static void awaitBlockedBy(CollectionClient points, String nodeIds) {
-        Wait.until(
-                "the reports of nodes " + nodeIds,
-                () -> assertThatThrownBy(points::compact)
-                        .hasMessageContaining("requires feature version 2, but version 1 is active")
-                        .actual()
-                        .getMessage()
-                        .contains("upgrade or remove nodes " + nodeIds));
     }
 }

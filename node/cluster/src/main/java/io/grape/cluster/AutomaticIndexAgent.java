@@ -1,6 +1,5 @@
 package io.grape.cluster;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.AutomaticIndexReportDecoder;
 import io.grape.codecs.sbe.AutomaticIndexReportEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -46,8 +45,7 @@ public final class AutomaticIndexAgent implements Agent {
 
     @Override
     public int doWork() {
-        if (clock.nanoTime() - lastReportNs < INTERVAL_NS
-                || groups.metadata().state().featureVersion() < FeatureVersion.RELEASE_0_3) {
+        if (clock.nanoTime() - lastReportNs < INTERVAL_NS) {
             return 0;
         }
         lastReportNs = clock.nanoTime();

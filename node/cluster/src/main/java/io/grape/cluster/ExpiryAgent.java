@@ -1,6 +1,5 @@
 package io.grape.cluster;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
@@ -155,7 +154,6 @@ public final class ExpiryAgent implements Agent {
         private boolean mayPropose() {
             return group.status().isLeader()
                     && !group.isQuarantined()
-                    && group.state().featureVersion() >= FeatureVersion.RELEASE_0_3
                     && group.appliedIndex().getAsLong()
                             >= Math.max(group.status().readyIndex(), roundCommitIndex);
         }

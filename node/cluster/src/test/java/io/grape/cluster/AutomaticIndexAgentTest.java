@@ -3,9 +3,6 @@ package io.grape.cluster;
 import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
-import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.where.WhereParser;
 import io.grape.raft.pipeline.GroupStatus;
@@ -34,7 +31,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,14 +124,10 @@ class AutomaticIndexAgentTest {
 
         Replica(int nodeId, Path directory) {
             state = new StateMachineFixture(directory, 4, this::withPayloadIndex);
-            var activate = new ActivateFeatureVersionEncoder()
-                    .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
-            activate.featureVersion(FeatureVersion.RELEASE_0_3);
-            state.apply(activate.buffer(), activate.limit());
             state.apply(new Requests().create(1, 1, "chunks", CollectionSchema.empty()));
             store = MappedStore.of(state.machine.catalog().byId(1).store());
 
-            // The agent reads only the feature version of the metadata group, so both groups can share a state machine.
+            // The agent does not read the state of the metadata group, so both groups can share a state machine.
             List<HostedGroup> hosted = IntStream.of(HostedGroups.METADATA, 1)
                     .mapToObj(groupId -> new HostedGroup(groupId, state.machine, state::index, status))
                     .toList();

@@ -2,8 +2,6 @@ package io.grape.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
-import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.ChangePinEncoder;
 import io.grape.codecs.sbe.GroupMigrationAction;
@@ -56,9 +54,6 @@ class ExpiryAgentTest {
     @BeforeEach
     void createCollection(@TempDir Path directory) {
         replica = new StateMachineFixture(directory, 4);
-        var activate = new ActivateFeatureVersionEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, header);
-        activate.featureVersion(FeatureVersion.RELEASE_0_3);
-        replica.apply(activate.buffer(), activate.limit());
         CollectionSchema schema = CollectionSchema.of(1, Metric.DOT).withExpiry("until");
         replica.apply(new Requests().create(1, ++sequence, "sessions", schema));
         List<HostedGroup> groups = List.of(new HostedGroup(1, replica.machine, replica::index, status));
@@ -156,7 +151,7 @@ class ExpiryAgentTest {
     @Test
     void migrationCopiesADeletionAndSealedOrHiddenShardsStayUnchanged() throws Exception {
         write(Update.upsert(point(1, PAST), point(2, FUTURE)));
-        migrate(GroupMigrationAction.EXPORT_IN_PLACE);
+        migrate(GroupMigrationAction.EXPORT_BEGIN);
         long copiedIndex = replica.index();
         commit(nextRound());
         assertThat(replica.machine

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * node.lock       locked while a process uses the directory, together with node.lock.guard
- * node.identity   one key=value per line: format, secure, node, disk, incarnation, shards, groups, rejoined, crc;
+ * node.identity   one key=value per line: format, node, disk, incarnation, shards, groups, rejoined, crc;
  *                 node.identity.copy is read if it is corrupt
  * node.endpoint   the endpoint at which the directory was last used; see EndpointRecord
  * cluster.yaml    on a node that joined, the configuration that it received
@@ -41,9 +41,6 @@ import org.slf4j.LoggerFactory;
  * damaged-N/      the journals and identity that were set aside at start N; damaged.tmp/ until that is complete
  * </pre>
  *
- * <p>The key {@code secure} is absent if release 0.2.0 created the directory; see {@link ExposureCheck}. That release
- * ignores the key.
- *
  * <p>Members of a restored cluster also have a {@link io.grape.store.recovery.ClusterIdentity} file.
  *
  * <p>The storage id (key {@code disk}) is generated randomly when the directory is created. Raft membership is bound
@@ -52,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory implements AutoCloseable {
     /** The directory format version that this release reads and writes. */
-    public static final int FORMAT = 5;
+    public static final int FORMAT = 6;
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK_FILE = "node.lock";
@@ -74,15 +71,9 @@ public final class DataDirectory implements AutoCloseable {
      * @param clusterParams the cluster's bootstrap parameters
      * @param hasRejoined whether the storage id has ever been replaced
      * @param isNew whether the storage id was generated at this start
-     * @param predatesExposureCheck whether release 0.2.0 created the directory
      */
     private record Identity(
-            long storageId,
-            long incarnation,
-            ClusterParams clusterParams,
-            boolean hasRejoined,
-            boolean isNew,
-            boolean predatesExposureCheck) {}
+            long storageId, long incarnation, ClusterParams clusterParams, boolean hasRejoined, boolean isNew) {}
 
     /**
      * The parameters that are fixed at cluster bootstrap and stored with the data.
@@ -133,7 +124,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static DataDirectory open(Path path, int nodeId, ClusterParams clusterParams, boolean isRejoining) {
-
+        requireSupportedFormat(path);
         try {
             DurableFile.createDirectories(path);
             LockFile lock = LockFile.tryAcquire(path, LOCK_FILE);
@@ -181,14 +172,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns whether release 0.2.0 created the directory, without locking it. */
-    static boolean predatesExposureCheck(Path path) {
-        Path file = identityFile(path);
-        try {
-            return Files.exists(file) && !readIdentity(file).containsKey("secure");
-        } catch (IOException ex) {
-            throw cannotOpen(path, ex);
-        }
+    /**
+     * Rejects a directory of another format. Call it before anything else reads or writes the directory. A missing or
+     * damaged identity file passes, and is reported by {@link #open}.
+     *
+     * @throws GrapeException with DATA_FORMAT_UNSUPPORTED
+     */
+    public static void requireSupportedFormat(Path path) {
+        var _ = origin(path);
     }
 
     /**
@@ -277,7 +268,6 @@ public final class DataDirectory implements AutoCloseable {
         long incarnation = 1;
         long storageId = 0;
         boolean hasRejoined = isRejoining;
-        boolean predatesExposureCheck = false;
         if (Files.exists(file)) {
             Map<String, String> identity = readIdentity(file);
             checkFormat(path, parseLong(file, identity, "format"));
@@ -291,7 +281,6 @@ public final class DataDirectory implements AutoCloseable {
             incarnation = parseLong(file, identity, "incarnation") + 1;
             storageId = parseLong(file, identity, "disk");
             hasRejoined = identity.containsKey("rejoined");
-            predatesExposureCheck = !identity.containsKey("secure");
             ClusterParams stored = new ClusterParams(
                     (int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"));
             if (!stored.equals(clusterParams)) {
@@ -309,8 +298,7 @@ public final class DataDirectory implements AutoCloseable {
                 incarnation,
                 clusterParams,
                 hasRejoined,
-                storageId == 0,
-                predatesExposureCheck);
+                storageId == 0);
     }
 
     private static void checkFormat(Path path, long format) {
@@ -323,22 +311,19 @@ public final class DataDirectory implements AutoCloseable {
         if (format < FORMAT) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    path + " has the obsolete format " + format + ", but this release requires format "
-                            + FORMAT
-                            + ": ingest the points again into an empty directory, or keep using the older release."
-                            + " No data was modified");
+                    path + " has format version " + format + ", but this release requires version " + FORMAT
+                            + ". Nothing was modified. To carry the data over, start the release that wrote the directory"
+                            + " and run its 'grape backup create'; then start this release with an empty directory"
+                            + " and run 'grape backup restore'");
         }
     }
 
     /** Writes both files before the identity is used, so either of them covers every incarnation that peers have seen. */
     private static void write(Path path, int nodeId, Identity identity) throws IOException {
-        // This key precedes the required ones, so that a truncated file cannot pass for one of 0.2.0.
-        String secure = identity.predatesExposureCheck() ? "" : "\nsecure=1";
-        String text =
-                "format=" + FORMAT + secure + "\nnode=" + nodeId + "\ndisk=" + identity.storageId() + "\nincarnation="
-                        + identity.incarnation() + "\nshards="
-                        + identity.clusterParams().shards() + "\ngroups="
-                        + identity.clusterParams().groups() + (identity.hasRejoined() ? "\nrejoined=1\n" : "\n");
+        String text = "format=" + FORMAT + "\nnode=" + nodeId + "\ndisk=" + identity.storageId() + "\nincarnation="
+                + identity.incarnation() + "\nshards="
+                + identity.clusterParams().shards() + "\ngroups="
+                + identity.clusterParams().groups() + (identity.hasRejoined() ? "\nrejoined=1\n" : "\n");
         for (String name : List.of(IDENTITY_FILE, IDENTITY_COPY)) {
             DurableFile.replace(path, name, StandardCharsets.UTF_8.encode(withChecksum(text)));
         }
@@ -366,8 +351,7 @@ public final class DataDirectory implements AutoCloseable {
             Files.move(path.resolve(JOURNAL), pending.resolve(JOURNAL));
             DurableFile.syncDirectory(pending);
         }
-        var identity = new Identity(
-                generateStorageId(), old.incarnation(), old.clusterParams(), true, true, old.predatesExposureCheck());
+        var identity = new Identity(generateStorageId(), old.incarnation(), old.clusterParams(), true, true);
         write(path, nodeId, identity);
         Path damaged = Files.move(pending, path.resolve("damaged-" + identity.incarnation()));
         DurableFile.syncDirectory(path);
@@ -378,7 +362,7 @@ public final class DataDirectory implements AutoCloseable {
         return identity;
     }
 
-    private static String withChecksum(String text) {
+    static String withChecksum(String text) {
         return text + CRC_PREFIX + crc(text) + "\n";
     }
 
@@ -414,18 +398,11 @@ public final class DataDirectory implements AutoCloseable {
     private static Map<String, String> readIdentity(Path file) throws IOException {
         Map<String, String> identity = new LinkedHashMap<>();
         String text = readIntactText(file);
-        int crcOffset = text.indexOf(CRC_PREFIX);
-        if (crcOffset >= 0) {
-            // Files written by earlier versions have no checksum.
-            String expected = crc(text.substring(0, crcOffset));
-            String found = text.substring(crcOffset + CRC_PREFIX.length()).trim();
-            if (!expected.equals(found)) {
-                throw new GrapeException(
-                        ErrorCode.DATA_CORRUPT,
-                        file + " is corrupt at offset " + crcOffset + ": expected checksum " + expected + ", found "
-                                + found
-                                + "; restore the file, or move the directory aside and rebuild the node from its peers");
-            }
+        if (!hasValidChecksum(text)) {
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT,
+                    file + " is corrupt: its checksum is missing or wrong"
+                            + "; restore the file, or move the directory aside and rebuild the node from its peers");
         }
         for (String line : text.split("\n", -1)) {
             int separator = line.indexOf('=');

@@ -2,7 +2,6 @@ package io.grape.node;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.assembly.LocalReplicas;
@@ -75,7 +74,7 @@ public final class EndpointGuard {
      *
      * @param from the recorded endpoint; requiring it keeps a repeated command line from moving a later copy
      * @param to the new endpoint
-     * @throws GrapeException also with {@code DATA_LOCKED}, or {@code UNSUPPORTED_VERSION} during an upgrade from 0.2.0
+     * @throws GrapeException also with {@code DATA_LOCKED}
      */
     public static void move(NodeConfig config, String from, String to) {
         Path directory = config.dataDirectory();
@@ -100,6 +99,7 @@ public final class EndpointGuard {
 
     /** Unbinds a stopped node. Only for a caller that gives every member of the cluster a new configuration. */
     public static void release(Path dataDirectory) throws IOException {
+        DataDirectory.requireSupportedFormat(dataDirectory);
         Files.deleteIfExists(dataDirectory.resolve(EndpointRecord.FILE));
     }
 
@@ -118,10 +118,9 @@ public final class EndpointGuard {
             return;
         }
         if (cluster.clusterUid() == 0 && cluster.nodes().size() > 1) {
-            throw new GrapeException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "moving a member requires feature version " + FeatureVersion.RELEASE_0_3 + "; start node "
-                            + config.nodeId() + " at " + from + " and complete the upgrade first");
+            throw refusal(
+                    "node " + config.nodeId() + " has not saved the cluster's UID, which a move requires; start it at "
+                            + from + " first, and stop it once it is ready");
         }
         for (Peer peer : peers(cluster)) {
             if (peer.endpoint().equals(to)) {
@@ -138,8 +137,8 @@ public final class EndpointGuard {
     }
 
     /**
-     * Returns the members that must {@link #confirm} the endpoint because the record cannot: in a directory of release
-     * 0.2.0, or on a node that listens on another port than it advertises. Call before recovery modifies the checkpoints.
+     * Returns the members that must {@link #confirm} the endpoint because the record cannot: if it is missing, or the node
+     * listens on another port than it advertises. Call before recovery modifies the checkpoints.
      */
     List<Peer> confirmingPeers() {
         boolean isPortTranslated = config.port() != MemberConfig.portOf(config.endpoint());

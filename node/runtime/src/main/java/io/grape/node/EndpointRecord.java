@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The endpoint at which a data directory was last used, stored in {@code node.endpoint} as one {@code key=value} per line:
- * node, endpoint, moves, superseded, and crc, the CRC32C of the preceding lines. It is not part of {@code node.identity},
- * which release 0.2.0 would rewrite without it after a rollback.
+ * node, endpoint, moves, superseded, and crc, the CRC32C of the preceding lines.
  *
  * @param nodeId the node to which the directory belongs
  * @param endpoint its advertised {@code host:port}

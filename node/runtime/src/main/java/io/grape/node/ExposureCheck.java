@@ -20,7 +20,7 @@ public final class ExposureCheck {
     /**
      * Checks that a node may listen on an endpoint. Modifies nothing, and may block on a DNS lookup.
      *
-     * @return a warning if the port is exposed, but {@code security.insecure} or a directory of 0.2.0 permits that
+     * @return a warning if the port is exposed, but {@code security.insecure} permits that
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the node must not listen there
      */
     public static Optional<String> run(NodeConfig config, String bindEndpoint) {
@@ -39,10 +39,6 @@ public final class ExposureCheck {
                 + String.join(" and ", missing);
         if (security.insecure()) {
             return Optional.of(risk);
-        }
-        if (DataDirectory.predatesExposureCheck(config.dataDirectory())) {
-            return Optional.of(risk
-                    + ". The node starts without --insecure only because release 0.2.0 created its data directory");
         }
         throw new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,

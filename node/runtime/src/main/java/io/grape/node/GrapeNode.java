@@ -79,6 +79,7 @@ public final class GrapeNode implements AutoCloseable {
 
     private static GrapeNode startOrRejoin(
             NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
+        DataDirectory.requireSupportedFormat(config.dataDirectory());
         NodeThreads.validateAffinity(config.aeron());
         ExposureCheck.run(config, config.bindEndpoint()).ifPresent(risk -> LOG.warn("Node is insecure: {}", risk));
         try {

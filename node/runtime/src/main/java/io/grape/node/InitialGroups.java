@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Restores the number of data groups with which a single node founded its cluster. A new node has one, but its directory
- * may have been created with another setting, or by an earlier release, which created one group per pipeline thread.
+ * may have been created with another setting.
  */
 final class InitialGroups {
     private InitialGroups() {}

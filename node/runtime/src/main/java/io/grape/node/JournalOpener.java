@@ -114,7 +114,7 @@ final class JournalOpener {
         if (hasPeers && groupIds.stream().noneMatch(isOnlyCopy::test)) {
             return openForRepair(journal, 0);
         }
-        // Release 0.2.0 kept no mark, and it may have been deleted with the segments.
+        // The mark may have been deleted with the segments.
         boolean hadRecords =
                 !groupIds.isEmpty() && !data.isNewStorage() && savedMembers().isPresent();
         long syncedPosition = SyncMark.read(journal.directory())

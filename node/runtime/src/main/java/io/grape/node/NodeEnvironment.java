@@ -14,7 +14,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * @param linkFaults network faults between this node and its peers
  * @param files the journal's file operations; used only if the node has peers
  * @param clock monotonic clock for consensus, sessions and checkpoints
- * @param featureVersion the highest feature version to support; a lower one imitates an older release
+ * @param featureVersion the highest feature version to support; a higher one imitates a later release
  */
 public record NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock clock, int featureVersion) {
     /** The real file system and clock, with no injected faults. */
@@ -26,7 +26,7 @@ public record NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock cl
         this(linkFaults, files, clock, FeatureVersion.LATEST);
     }
 
-    /** Returns a copy that supports feature versions only up to the given one. */
+    /** Returns a copy that supports feature versions up to the given one. */
     public NodeEnvironment withFeatureVersion(int version) {
         return new NodeEnvironment(linkFaults, files, clock, version);
     }

@@ -8,28 +8,23 @@ import io.grape.client.collection.WriteResult;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.RequestSlot;
-import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.SearchBatchEncoder;
-import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.query.Hit;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
-/** Sends the messages of the callback API and of 0.2.0 clients, and waits for their replies. */
+/** Sends the messages of the callback API, and waits for their replies. */
 public final class PlainMessages {
     private PlainMessages() {}
+
+    /** Makes a client's collection API send only {@code Query} and {@code Update} messages. */
+    public static void disableCompactMessages(GrapeClient client) {
+        client.router().disableCompactMessages();
+    }
 
     public static List<Hit> search(
             GrapeClient client, CollectionInfo collection, float[] query, int k, SearchOptions options) {
@@ -64,42 +59,6 @@ public final class PlainMessages {
     public static WriteResult delete(GrapeClient client, CollectionInfo collection, long[] ids, long[] versions) {
         var reply = new FutureReply<>(WriteReplyDecoder.TEMPLATE_ID, ReplyDecoder::write);
         client.router().delete(collection, ids, versions, reply);
-        return FutureReply.await(reply);
-    }
-
-    /** Returns the hits of all queries in group 1, one query after another. */
-    public static List<Hit> searchBatch(GrapeClient client, CollectionInfo collection, int k, float[]... queries) {
-        ByteBuffer vectors = ByteBuffer.allocate(queries.length * queries[0].length * Float.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN);
-        Stream.of(queries).forEach(vectors.asFloatBuffer()::put);
-        ClientCore core = client.router().core();
-        RequestSlot slot = core.acquire(0);
-        var request = new SearchBatchEncoder()
-                .wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder())
-                .collectionId(collection.id())
-                .consistency(io.grape.codecs.sbe.Consistency.LINEARIZABLE)
-                .minPosition(0)
-                .k(k)
-                .dimension(queries[0].length)
-                .exact(BooleanType.FALSE)
-                .ef(0)
-                .scoreLimit(Float.NaN)
-                .putVectors(vectors.array(), 0, vectors.capacity());
-        var reply = new FutureReply<List<Hit>>(SearchBatchReplyDecoder.TEMPLATE_ID, (frame, offset, _) -> {
-            var results = new SearchBatchReplyDecoder().wrapAndApplyHeader(frame, offset, new MessageHeaderDecoder());
-            results.queries().forEach(_ -> {});
-            List<Hit> hits = new ArrayList<>();
-            results.hits().forEach(hit -> hits.add(hit(hit.id().low(), hit.version(), hit.score())));
-            return hits;
-        });
-        core.submit(
-                slot,
-                request.limit(),
-                false,
-                RequestSlot.LEADER,
-                1,
-                reply,
-                client.router().timeoutNs());
         return FutureReply.await(reply);
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ChangeFeed;
-import io.grape.client.GrapeClient;
 import io.grape.client.PlainMessages;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
@@ -19,7 +18,6 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
 import io.grape.model.query.Hit;
-import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
@@ -38,7 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterAll;
@@ -158,27 +155,6 @@ class CollectionOperationsTest {
         assertThat(grape.client().on(collection).retrieve(RetrieveRequest.of(ids)))
                 .extracting(Hit::id)
                 .isEqualTo(PointId.list(ids));
-    }
-
-    @Test
-    void batchSearchOfOlderClientsMatchesQueries() {
-        GrapeClient client = grape.client();
-        CollectionInfo collection = createCollection("searched", 50);
-        float[][] queries = {{3, 1}, {40.2f, 1}, {-5, 1}};
-
-        assertThat(PlainMessages.searchBatch(client, collection, 4, queries))
-                .isEqualTo(Stream.of(queries)
-                        .flatMap(query -> client
-                                .on(collection)
-                                .query(QueryRequest.nearest(query).limit(4).withPayload(PayloadSelector.NONE))
-                                .hits()
-                                .stream())
-                        .toList());
-        assertRejected(
-                () -> PlainMessages.searchBatch(client, collection, 4, new float[] {1}), ErrorCode.DIMENSION_MISMATCH);
-        assertRejected(
-                () -> PlainMessages.searchBatch(client, collection, 1000, new float[200][2]),
-                ErrorCode.BATCH_TOO_LARGE);
     }
 
     @Test

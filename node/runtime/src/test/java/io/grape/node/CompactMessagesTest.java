@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.client.ChangeFeed;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.client.PlainMessages;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.QueryResult;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.feed.Change;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
@@ -30,7 +30,6 @@ import io.grape.model.update.Selector;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.OperationSettings;
-import io.grape.platform.testing.Wait;
 import io.grape.shards.ShardTable;
 import io.grape.store.config.NodeLimits;
 import java.nio.file.Path;
@@ -55,8 +54,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Makes the same calls on two nodes with two groups each. One has feature version 2, so its client sends only general
- * messages. The other's client chooses compact ones, which must make no observable difference.
+ * Makes the same calls on two nodes with two groups each. The client of one sends only general messages. The other's
+ * client chooses compact ones, which must make no observable difference.
  */
 @Tag("extended")
 class CompactMessagesTest {
@@ -75,17 +74,16 @@ class CompactMessagesTest {
         final GrapeClient admin;
         final Map<Position, Integer> entryNumbers = new HashMap<>();
 
-        Side(Path directory, int featureVersion) {
+        Side(Path directory) {
             nodes = new TestNodes(
                     directory,
                     CheckpointSettings.defaults(),
                     1,
                     new GroupSettings(16, 2),
                     OperationSettings.embedded());
-            nodes.start(1, NodeLimits.defaults(), NodeEnvironment.DEFAULT.withFeatureVersion(featureVersion));
+            nodes.start(1, NodeLimits.defaults(), NodeEnvironment.DEFAULT);
             client = nodes.connect(Duration.ofMinutes(1));
             admin = nodes.connect(Duration.ofMinutes(1));
-            Wait.until("the activation", () -> client.status().activeFeatureVersion() == featureVersion);
         }
 
         Object observe(String name, Function<CollectionClient, ?> call) {
@@ -157,8 +155,10 @@ class CompactMessagesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        compact = new Side(directory.resolve("compact"), FeatureVersion.RELEASE_0_3);
-        general = new Side(directory.resolve("general"), FeatureVersion.MAINTENANCE);
+        compact = new Side(directory.resolve("compact"));
+        general = new Side(directory.resolve("general"));
+        PlainMessages.disableCompactMessages(general.client);
+        PlainMessages.disableCompactMessages(general.admin);
     }
 
     @AfterAll

@@ -31,9 +31,9 @@ class DataDirectoryTest {
 
     @Test
     void rejectsOlderFormatWithoutModifyingIt() throws Exception {
-        String oldIdentity = "format=3\nnode=1\ndisk=5\nincarnation=9\n";
+        String oldIdentity = DataDirectory.withChecksum("format=3\nnode=1\ndisk=5\nincarnation=9\n");
         Files.writeString(directory.resolve("node.identity"), oldIdentity);
-        assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "obsolete format 3");
+        assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "format version 3");
         assertThat(directory.resolve("node.identity")).hasContent(oldIdentity);
     }
 
@@ -139,14 +139,18 @@ class DataDirectoryTest {
 
     @Test
     void rejectsNewerFormat() throws Exception {
-        Files.writeString(directory.resolve("node.identity"), "format=6\nnode=1\nincarnation=9\n");
-        assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "format version 6, but this release supports up to 5");
-        assertThatThrownBy(() -> DataDirectory.origin(directory)).hasMessageContaining("format version 6");
+        Files.writeString(
+                directory.resolve("node.identity"), DataDirectory.withChecksum("format=99\nnode=1\nincarnation=9\n"));
+        assertRejected(
+                1,
+                ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                "format version 99, but this release supports up to " + DataDirectory.FORMAT);
+        assertThatThrownBy(() -> DataDirectory.origin(directory)).hasMessageContaining("format version 99");
     }
 
     @Test
     void rejectsCorruptIdentityWithoutOverwritingIt() throws Exception {
-        String corrupt = "format=5\nnode=1\nincarnation=x7\n";
+        String corrupt = DataDirectory.withChecksum("format=" + DataDirectory.FORMAT + "\nnode=1\nincarnation=x7\n");
         Files.writeString(directory.resolve("node.identity"), corrupt);
         assertRejected(1, ErrorCode.DATA_CORRUPT, "incarnation");
         assertThat(directory.resolve("node.identity")).hasContent(corrupt);

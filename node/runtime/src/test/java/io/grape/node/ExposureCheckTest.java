@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
-import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -71,19 +67,6 @@ class ExposureCheckTest {
                 data.markJournalLost();
             }
             assertThatThrownBy(() -> check(EXPOSED)).hasMessageContaining("refusing to listen");
-        }
-    }
-
-    @Test
-    void directoryOfFirstReleaseWarnsAtEveryStart() throws IOException {
-        try (FileSystem zip = FileSystems.newFileSystem(Path.of("src/test/fixtures/data-0.2.0.zip"))) {
-            Files.copy(zip.getPath("node.identity"), directory.resolve("node.identity"));
-        }
-        for (int start = 0; start < 3; start++) {
-            assertThat(check(EXPOSED).orElseThrow()).contains("0.2.0");
-            try (DataDirectory data = DataDirectory.open(directory, 0, new DataDirectory.ClusterParams(16, 2))) {
-                data.markJournalLost();
-            }
         }
     }
 }

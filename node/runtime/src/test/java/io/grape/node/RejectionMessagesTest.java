@@ -98,11 +98,6 @@ class RejectionMessagesTest {
                         "1 and 500",
                         "limits.max-k"),
                 rejection(
-                        ErrorCode.INVALID_K,
-                        () -> PlainMessages.searchBatch(client, films, 0, new float[][] {QUERY}),
-                        "k is 0",
-                        "1 and 500"),
-                rejection(
                         ErrorCode.INVALID_EF,
                         () -> search(SearchOptions.DEFAULT.withEf(5000)),
                         "ef is 5000",
@@ -114,10 +109,6 @@ class RejectionMessagesTest {
                         "ef is 50",
                         "exact",
                         "omit"),
-                rejection(
-                        ErrorCode.NOT_FINITE,
-                        () -> PlainMessages.searchBatch(client, films, 1, new float[][] {QUERY, {1, Float.NaN}}),
-                        "query 1 has NaN at index 1"),
                 rejection(
                         ErrorCode.VALIDATION_FAILED,
                         () -> client.on(films).scroll(ScrollRequest.all().limit(-3)),

@@ -282,12 +282,15 @@ class SingleNodeTest {
     @Order(11)
     void rejectsDirectoryOfAnotherNodeOrNewerFormat() throws Exception {
         Path foreign = Files.createDirectories(directory.resolve("foreign"));
-        Files.writeString(foreign.resolve("node.identity"), "format=5\nnode=7\nincarnation=1\n");
+        Files.writeString(
+                foreign.resolve("node.identity"),
+                DataDirectory.withChecksum("format=" + DataDirectory.FORMAT + "\nnode=7\nincarnation=1\n"));
         assertRejected(
                 () -> GrapeNode.launch(TestNode.durableConfig(foreign, TestPorts.free())),
                 ErrorCode.DATA_OWNED_BY_OTHER_NODE);
         Path newer = Files.createDirectories(directory.resolve("newer"));
-        Files.writeString(newer.resolve("node.identity"), "format=99\nnode=0\nincarnation=1\n");
+        Files.writeString(
+                newer.resolve("node.identity"), DataDirectory.withChecksum("format=99\nnode=0\nincarnation=1\n"));
         assertRejected(
                 () -> GrapeNode.launch(TestNode.durableConfig(newer, TestPorts.free())), ErrorCode.DATA_FORMAT_UNSUPPORTED);
         assertThat(List.of(foreign, newer))

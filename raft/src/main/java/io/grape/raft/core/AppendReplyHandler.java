@@ -28,7 +28,6 @@ final class AppendReplyHandler {
         short outcome = reply.outcomeRaw();
         peer.isBehind(reply.isBehind() == 1);
         peer.isUnderRepair(reply.isUnderRepair() == 1);
-        // Older schema versions have no promiseNs field; it decodes as the null value, which is negative.
         peer.supportsLease(state.rules.supportsLease(
                 reply.promiseNs(), state.config.timing().electionTimeoutNs()));
         if (outcome == AppendOutcome.ACCEPTED.value()) {

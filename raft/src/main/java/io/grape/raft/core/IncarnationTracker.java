@@ -130,7 +130,7 @@ final class IncarnationTracker {
         long knownStorageId = table.storageId(slot);
         boolean matchesBinding = storageId != 0 && state.membership().storageId(source) == storageId;
         if (knownStorageId != storageId) {
-            // The recorded storage id may be replaced if it is absent (schema version 1), the configuration binds the
+            // The recorded storage id may be replaced if it is 0 (unknown), the configuration binds the
             // new one, or this replica has not joined yet.
             boolean replaces = knownStorageId == 0 || matchesBinding || (tracked && !isJoined());
             return replaces || !state.rules.isStorageMismatch(true)

@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the group's pipeline thread.
  */
 final class MessageDispatcher {
-    /** The first schema version that supports coalesced heartbeats. */
-    private static final int MIN_COALESCING_VERSION = 2;
-
     private final RaftState state;
     private final RaftPublisher publisher;
     private final RaftAdapter adapter = new RaftAdapter();
@@ -247,7 +244,7 @@ final class MessageDispatcher {
             return;
         }
         if (peer != null) {
-            peer.supportsCoalescing(adapter.senderVersion() >= MIN_COALESCING_VERSION);
+            peer.onAppendReply();
         }
         if (peer != null && appendReplies.onReply(reply, peer, nowNs)) {
             onCommitAdvanced(nowNs);

@@ -12,8 +12,6 @@ import io.grape.raft.core.progress.Progress;
  * <p>Confined to the group's pipeline thread. Does not allocate.
  */
 final class MessageFilter {
-    private static final long NULL_STORAGE_ID = VoteRequestDecoder.storageIdNullValue();
-
     private final RaftState state;
 
     MessageFilter(RaftState state) {
@@ -25,8 +23,7 @@ final class MessageFilter {
      * incarnation.
      */
     @HotPath
-    boolean accept(int groupId, int sourceNodeId, long rawStorageId, long incarnation) {
-        long storageId = normalizeStorageId(rawStorageId);
+    boolean accept(int groupId, int sourceNodeId, long storageId, long incarnation) {
         if (!isValidSource(groupId, sourceNodeId)) {
             return false;
         }
@@ -43,10 +40,10 @@ final class MessageFilter {
 
     /** Checks a message of a type that only leaders send. */
     @HotPath
-    boolean acceptFromLeader(int groupId, int sourceNodeId, long rawStorageId, long incarnation) {
+    boolean acceptFromLeader(int groupId, int sourceNodeId, long storageId, long incarnation) {
         return isValidSource(groupId, sourceNodeId)
                 && !isOnlyMember()
-                && state.incarnations.acceptFromLeader(sourceNodeId, normalizeStorageId(rawStorageId), incarnation);
+                && state.incarnations.acceptFromLeader(sourceNodeId, storageId, incarnation);
     }
 
     /**
@@ -66,7 +63,7 @@ final class MessageFilter {
     /** Checks a vote request. A candidate with a newer log is accepted even if its storage id is unknown. */
     boolean acceptFromCandidate(VoteRequestDecoder request, boolean logIsNewer) {
         int source = request.sourceNodeId();
-        long storageId = normalizeStorageId(request.storageId());
+        long storageId = request.storageId();
         if (!isValidSource(request.groupId(), source)
                 || !state.incarnations.acceptFromCandidate(source, storageId, request.incarnation(), logIsNewer)) {
             return false;
@@ -93,11 +90,5 @@ final class MessageFilter {
         if (peer != null) {
             peer.updateIdentity(storageId, incarnation);
         }
-    }
-
-    /** Maps the absent storage id of schema version 1 to 0. */
-    @HotPath
-    private static long normalizeStorageId(long rawStorageId) {
-        return rawStorageId == NULL_STORAGE_ID ? 0 : rawStorageId;
     }
 }

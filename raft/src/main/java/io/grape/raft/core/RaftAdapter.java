@@ -58,12 +58,6 @@ final class RaftAdapter {
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
 
-    /** Returns the schema version of the most recently wrapped message. */
-    @HotPath
-    int senderVersion() {
-        return header.version();
-    }
-
     /** Validates a message and wraps the matching decoder. Returns the template id or {@link #MALFORMED}. */
     @HotPath
     int wrap(DirectBuffer buffer, int offset, int length) {
@@ -87,69 +81,37 @@ final class RaftAdapter {
         int version = header.version();
         return switch (header.templateId()) {
             case VoteRequestDecoder.TEMPLATE_ID -> {
-                voteRequest.wrap(
-                        buffer,
-                        bodyOffset,
-                        blockLength,
-                        actingVersion(version, blockLength, VoteRequestDecoder.BLOCK_LENGTH));
-                yield blockLength >= VoteRequestDecoder.storageIdEncodingOffset() && isValid(voteRequest);
+                voteRequest.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= VoteRequestDecoder.BLOCK_LENGTH && isValid(voteRequest);
             }
             case VoteReplyDecoder.TEMPLATE_ID -> {
-                voteReply.wrap(
-                        buffer,
-                        bodyOffset,
-                        blockLength,
-                        actingVersion(version, blockLength, VoteReplyDecoder.BLOCK_LENGTH));
-                yield blockLength >= VoteReplyDecoder.storageIdEncodingOffset() && voteReply.term() >= 0;
+                voteReply.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= VoteReplyDecoder.BLOCK_LENGTH && voteReply.term() >= 0;
             }
             case AppendEntriesDecoder.TEMPLATE_ID -> {
-                appendEntries.wrap(
-                        buffer,
-                        bodyOffset,
-                        blockLength,
-                        actingVersion(version, blockLength, AppendEntriesDecoder.BLOCK_LENGTH));
-                yield blockLength >= AppendEntriesDecoder.storageIdEncodingOffset()
+                appendEntries.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= AppendEntriesDecoder.BLOCK_LENGTH
                         && isValid(buffer, bodyOffset + blockLength, limit);
             }
             case AppendReplyDecoder.TEMPLATE_ID -> {
-                appendReply.wrap(buffer, bodyOffset, blockLength, Math.min(version, appendReplyVersion(blockLength)));
-                yield blockLength >= AppendReplyDecoder.storageIdEncodingOffset() && isValid(appendReply);
+                appendReply.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= AppendReplyDecoder.BLOCK_LENGTH && isValid(appendReply);
             }
             case TimeoutNowDecoder.TEMPLATE_ID -> {
-                timeoutNow.wrap(
-                        buffer,
-                        bodyOffset,
-                        blockLength,
-                        actingVersion(version, blockLength, TimeoutNowDecoder.BLOCK_LENGTH));
-                yield blockLength >= TimeoutNowDecoder.storageIdEncodingOffset() && timeoutNow.term() > 0;
+                timeoutNow.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= TimeoutNowDecoder.BLOCK_LENGTH && timeoutNow.term() > 0;
             }
             case InstallSnapshotDecoder.TEMPLATE_ID -> {
-                installSnapshot.wrap(
-                        buffer,
-                        bodyOffset,
-                        blockLength,
-                        actingVersion(version, blockLength, InstallSnapshotDecoder.BLOCK_LENGTH));
-                yield blockLength >= InstallSnapshotDecoder.storageIdEncodingOffset()
+                installSnapshot.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= InstallSnapshotDecoder.BLOCK_LENGTH
                         && isValidSnapshot(buffer, bodyOffset + blockLength, limit);
             }
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> {
-                installReply.wrap(
-                        buffer,
-                        bodyOffset,
-                        blockLength,
-                        actingVersion(version, blockLength, InstallSnapshotReplyDecoder.BLOCK_LENGTH));
-                yield blockLength >= InstallSnapshotReplyDecoder.storageIdEncodingOffset()
+                installReply.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= InstallSnapshotReplyDecoder.BLOCK_LENGTH
                         && installReply.term() >= 0
                         && installReply.nextOffset() >= 0;
             }
-            default -> wrapUnextendedBody(buffer, bodyOffset, blockLength, version);
-        };
-    }
-
-    /** Handles the messages that have the same fields in every schema version. */
-    @HotPath
-    private boolean wrapUnextendedBody(DirectBuffer buffer, int bodyOffset, int blockLength, int version) {
-        return switch (header.templateId()) {
             case ReadIndexRequestDecoder.TEMPLATE_ID -> {
                 readIndexRequest.wrap(buffer, bodyOffset, blockLength, version);
                 yield blockLength >= ReadIndexRequestDecoder.BLOCK_LENGTH;
@@ -165,28 +127,6 @@ final class RaftAdapter {
             }
             default -> false;
         };
-    }
-
-    /**
-     * Returns the version to decode with. A block too short for the version 2 fields is read as version 1, regardless
-     * of its header.
-     */
-    @HotPath
-    private static int actingVersion(int version, int blockLength, int fullBlockLength) {
-        return blockLength < fullBlockLength ? 1 : version;
-    }
-
-    /** Returns the highest schema version whose AppendReply fields fit in the block. */
-    @HotPath
-    private static int appendReplyVersion(int blockLength) {
-        if (blockLength >= AppendReplyDecoder.BLOCK_LENGTH) {
-            return AppendReplyDecoder.SCHEMA_VERSION;
-        }
-        if (blockLength >= AppendReplyDecoder.promiseNsEncodingOffset()) {
-            return AppendReplyDecoder.isBehindSinceVersion();
-        }
-        return actingVersion(
-                AppendReplyDecoder.storageIdSinceVersion(), blockLength, AppendReplyDecoder.isBehindEncodingOffset());
     }
 
     @HotPath

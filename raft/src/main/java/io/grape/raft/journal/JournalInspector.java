@@ -99,7 +99,7 @@ public final class JournalInspector {
             if (!blank) {
                 reportCorruption("journal segment " + path + " has a corrupt header at offset 0");
             }
-        } else if (header.formatVersion() > SegmentDescriptor.FORMAT_VERSION) {
+        } else if (header.formatVersion() != SegmentDescriptor.FORMAT_VERSION) {
             reports.add(report(path, FileState.CORRUPT, header, length));
             reportCorruption("journal segment " + path + " has format version " + header.formatVersion()
                     + ", which this version of Grape does not support");

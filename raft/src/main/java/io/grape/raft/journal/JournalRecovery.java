@@ -30,8 +30,7 @@ final class JournalRecovery {
      * The point at which writing resumes.
      *
      * @param segment the last segment, or null if the journal is empty
-     * @param offset offset of the next frame, or the segment length if the segment has an older format and must not
-     *     be appended to
+     * @param offset offset of the next frame
      * @param nextOrdinal ordinal of the next batch
      * @param journalSalt the journal's checksum salt
      * @param frames number of batches read
@@ -87,11 +86,7 @@ final class JournalRecovery {
         int journalSalt = SegmentDescriptor.journalSaltOf(live.getFirst().header());
         List<FaultException> corruptions = new ArrayList<>(directory.corruptions());
         corruptions.addAll(scan.corruptions());
-        // Do not append to a segment of an older format: an older release would treat the new frames as corruption.
-        int appendOffset = live.get(end.last()).header().formatVersion() < SegmentDescriptor.FORMAT_VERSION
-                ? last.length()
-                : end.offset();
-        return new Tail(last, appendOffset, end.nextOrdinal(), journalSalt, end.frames(), end.tornBytes(), corruptions);
+        return new Tail(last, end.offset(), end.nextOrdinal(), journalSalt, end.frames(), end.tornBytes(), corruptions);
     }
 
     private void requireEnd(long end, long syncedPosition) {

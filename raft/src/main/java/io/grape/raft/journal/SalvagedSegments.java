@@ -44,7 +44,7 @@ final class SalvagedSegments implements AutoCloseable {
             Header header = decodeHeader(segment);
             if (header == null) {
                 headerless.add(segment);
-            } else if (header.formatVersion() > SegmentDescriptor.FORMAT_VERSION) {
+            } else if (header.formatVersion() != SegmentDescriptor.FORMAT_VERSION) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
                         "journal segment " + path + " has format version " + header.formatVersion()

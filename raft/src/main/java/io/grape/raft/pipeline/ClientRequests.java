@@ -118,9 +118,7 @@ final class ClientRequests {
     private void followerRead(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
         long timeoutNs =
                 FOLLOWER_READ_HEARTBEATS * group.group.config().timing().heartbeatIntervalNs();
-        long token = group.allowsFollowerReads.getAsBoolean()
-                ? reads.add(event, group, body, offset, -1, nowNs + Math.min(timeoutNs, readTimeoutNs))
-                : -1;
+        long token = reads.add(event, group, body, offset, -1, nowNs + Math.min(timeoutNs, readTimeoutNs));
         if (token < 0) {
             rejectRead(group, event, RequestSink.NOT_LEADER);
         } else if (!group.group.followerReadIndex(token, nowNs)) {

@@ -5,7 +5,6 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import io.grape.raft.journal.GroupLog;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +22,6 @@ public final class GroupSlot implements ReadGate {
     long leaderSinceNs;
     boolean wasLeader;
     boolean isHibernatingLeader;
-    volatile BooleanSupplier allowsFollowerReads = () -> false;
 
     private final GroupStatus status = new GroupStatus();
     private final Sequence published = new Sequence(0);
@@ -43,15 +41,6 @@ public final class GroupSlot implements ReadGate {
     @HotPath
     public int groupId() {
         return log.groupId();
-    }
-
-    /**
-     * Lets the replica serve linearizable reads as a follower.
-     *
-     * @param isSupported whether every member understands the messages; called on the pipeline thread for each read
-     */
-    public void allowFollowerReads(BooleanSupplier isSupported) {
-        allowsFollowerReads = isSupported;
     }
 
     /** Returns the group's log. See {@link GroupLog} for its threading rules. */

@@ -28,15 +28,6 @@ class HeartbeatTest {
     }
 
     @Test
-    void peerWithOlderVersionReceivesEmptyAppends() {
-        TestReplica leader = leader();
-        leader.group.state().peers.find(1).supportsCoalescing(false);
-        List<SentMessage> messages = leader.tick(20 * MS);
-        assertThat(messages).hasSize(1).allMatch(sent -> sent instanceof SentMessage.Append && sent.to() == 1);
-        assertThat(leader.drainHeartbeats()).hasSize(1);
-    }
-
-    @Test
     void heartbeatCarriesCommitIndexAndReadRound() {
         TestReplica leader = leader();
         long index = leader.propose(1);

@@ -4,7 +4,6 @@ import static io.grape.raft.core.TestReplica.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendReplyDecoder;
-import io.grape.codecs.sbe.AppendReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,31 +52,11 @@ class MixedLeaseSettingsTest extends PitfallTests {
     }
 
     @Test
-    void olderVersionCountsTowardsCommitButNotLease() {
+    void responseWithoutAPromiseIsMalformed() {
         encodeFollowerResponse(timing(100, 80));
+        int length = truncateTo(AppendReplyDecoder.promiseNsEncodingOffset());
 
-        leader.step(truncateTo(3, AppendReplyDecoder.promiseNsEncodingOffset()));
-
-        assertThat(leader.group.commitIndex()).isOne();
-        assertThat(leader.group.holdsLease(leader.nowNs)).isFalse();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2, 77, false", "3, 81, true", "4, 81, true", "4, 80, false"})
-    void shortResponseDecodesOnlyFieldsPresent(int version, int blockLength, boolean expectBehind) {
-        encodeFollowerResponse(timing(100, 80));
-        new AppendReplyEncoder()
-                .wrap(leader.buffer(), HEADER_LENGTH)
-                .storageId(5)
-                .isBehind(1);
-        RaftAdapter adapter = new RaftAdapter();
-
-        assertThat(adapter.wrap(leader.buffer(), 0, truncateTo(version, blockLength)))
-                .isEqualTo(AppendReplyDecoder.TEMPLATE_ID);
-
-        assertThat(adapter.appendReply.storageId()).isEqualTo(5);
-        assertThat(adapter.appendReply.isBehind() == 1).isEqualTo(expectBehind);
-        assertThat(adapter.appendReply.promiseNs()).isNegative();
+        assertThat(new RaftAdapter().wrap(leader.buffer(), 0, length)).isEqualTo(RaftAdapter.MALFORMED);
     }
 
     private static RaftTiming timing(int timeoutMs, int leasePercent) {
@@ -95,8 +74,8 @@ class MixedLeaseSettingsTest extends PitfallTests {
         return responses.length(0);
     }
 
-    private int truncateTo(int version, int blockLength) {
-        new MessageHeaderEncoder().wrap(leader.buffer(), 0).version(version).blockLength(blockLength);
+    private int truncateTo(int blockLength) {
+        new MessageHeaderEncoder().wrap(leader.buffer(), 0).blockLength(blockLength);
         return HEADER_LENGTH + blockLength;
     }
 

@@ -54,7 +54,7 @@ final class SimCluster {
 
     /**
      * Creates a cluster in which nodes other than the initial voters stay passive until added. Even seeds coalesce
-     * heartbeats, as the pipeline does. Odd seeds send them as empty appends, as for peers with an older version.
+     * heartbeats, as the pipeline does. Odd seeds send them as empty appends, as for peers under repair.
      */
     SimCluster(int size, int voters, RaftTiming timing, long seed, RaftRules rules) {
         this(size, voters, _ -> timing, seed, rules, null, false);

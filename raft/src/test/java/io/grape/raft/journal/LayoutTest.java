@@ -48,7 +48,7 @@ class LayoutTest {
         assertThat(composite("journalBatchTrailer"))
                 .containsExactlyEntriesOf(orderedMap(
                         "frameCrc", RecordDescriptor.FRAME_CRC_OFFSET - header,
-                        "coverage", RecordDescriptor.COVERAGE_OFFSET - header,
+                        "reserved", RecordDescriptor.TRAILER_PADDING_OFFSET - header,
                         "end", RecordDescriptor.BATCH_TRAILER_LENGTH - header));
         assertThat(composite("journalHardState"))
                 .containsExactlyEntriesOf(orderedMap(

@@ -170,16 +170,14 @@ class ConsensusAgentTest {
     }
 
     @Test
-    void followerRejectsProposalsAndByDefaultLinearizableReads() throws Exception {
+    void followerRejectsProposals() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
         PipelineNode follower =
                 nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
         propose(follower, 5, "no");
-        read(follower, 6, ReadConsistency.LINEARIZABLE, 0);
         runSteps(3, true);
-        assertThat(follower.responses)
-                .containsExactly("rejected 5 " + RequestSink.NOT_LEADER, "rejected 6 " + RequestSink.NOT_LEADER);
+        assertThat(follower.responses).containsExactly("rejected 5 " + RequestSink.NOT_LEADER);
     }
 
     @Test
@@ -187,7 +185,6 @@ class ConsensusAgentTest {
         start(3);
         PipelineNode leader = awaitLeader();
         PipelineNode follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
-        follower.consensus.groups().at(0).allowFollowerReads(() -> true);
         propose(leader, 1, "w");
         for (int ms = 0; ms < 70; ms++, nowNs += MS) {
             if (ms == 10 || ms == 60) {

@@ -3,17 +3,16 @@ package io.grape.shards.migration;
 /**
  * The state of a copy that the destination writes directly to its collections, where the rows are hidden from reads.
  *
- * @param isImporting whether such a copy is in progress
  * @param isPurgePending whether the group has hidden rows to delete
  * @param isIndexing whether the observed replica's indexes are still catching up; not replicated
  * @param receivedCost total {@linkplain MigrationLimits#cost cost} of the rows and deletions received
  */
-public record InPlaceProgress(boolean isImporting, boolean isPurgePending, boolean isIndexing, long receivedCost) {
-    /** The state without such a copy, and the only one before feature version 3. */
-    public static final InPlaceProgress NONE = new InPlaceProgress(false, false, false, 0);
+public record InPlaceProgress(boolean isPurgePending, boolean isIndexing, long receivedCost) {
+    /** The state without such a copy. */
+    public static final InPlaceProgress NONE = new InPlaceProgress(false, false, 0);
 
     /** Returns this state with {@link #isIndexing} set. */
     public InPlaceProgress indexing() {
-        return new InPlaceProgress(isImporting, isPurgePending, true, receivedCost);
+        return new InPlaceProgress(isPurgePending, true, receivedCost);
     }
 }

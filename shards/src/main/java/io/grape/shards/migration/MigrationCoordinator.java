@@ -74,15 +74,9 @@ public final class MigrationCoordinator {
         }
         // The first round copies the whole shard, so only later rounds reflect the write rate.
         boolean isCaughtUp = destination.lastRoundRows() <= limits.sealBelowRows();
-        if (isCaughtUp) {
-            return MigrationStep.SEAL;
-        }
-        if (destination.rounds() < limits.maxRounds()) {
-            return MigrationStep.COPY;
-        }
-        // The source of a copy in place slows its writers, and rejects the seal until the remainder is small.
-        boolean maySeal = destination.inPlace().isImporting() || destination.lastRoundRows() <= limits.maxSealRows();
-        return maySeal ? MigrationStep.SEAL : MigrationStep.ABORT;
+        // If the rounds do not converge, the source slows its writers, and rejects the seal until the remainder is
+        // small.
+        return isCaughtUp || destination.rounds() >= limits.maxRounds() ? MigrationStep.SEAL : MigrationStep.COPY;
     }
 
     private static MigrationStep nextCutoverStep(long id, SourceView source, DestinationView destination) {

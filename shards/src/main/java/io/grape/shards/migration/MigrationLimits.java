@@ -5,7 +5,7 @@ package io.grape.shards.migration;
  *
  * @param sealBelowRows the shard is sealed after a copy round of at most this many rows
  * @param maxRounds maximum number of {@linkplain DestinationView#rounds rounds that do not converge} before sealing
- * @param maxSealRows maximum number of rows in the final round; a staged migration that cannot meet it is aborted
+ * @param maxSealRows maximum number of rows in the final round
  * @param chunkBytes size in bytes at which a chunk is sent
  * @param maxHeapChanges changed points that an export keeps on the heap; must be equal on all replicas
  */

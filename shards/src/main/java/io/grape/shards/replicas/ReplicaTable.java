@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * read, and is ignored if the group's leader has since reported a different one.
  *
  * <pre>
- * Replicas v2, little-endian; v1 lacks formerTargets
+ * Replicas v2, little-endian
  * offset  size  field    meaning
  *      0     4  version  2
  *      4     4  groups   number of groups, which follow in ascending id order
@@ -38,7 +38,6 @@ public final class ReplicaTable {
     public static final int MAX_VOTERS = 9;
 
     private static final int VERSION = 2;
-    private static final int VERSION_WITHOUT_FORMER_TARGETS = 1;
     private static final int METADATA_GROUP_ID = 0;
 
     private final TreeMap<Integer, GroupReplicas> groups = new TreeMap<>();
@@ -296,7 +295,7 @@ public final class ReplicaTable {
 
     private void readFrom(ByteBuffer in) {
         int version = in.getInt();
-        if (version != VERSION && version != VERSION_WITHOUT_FORMER_TARGETS) {
+        if (version != VERSION) {
             throw new IllegalArgumentException(
                     "unsupported replica table format version " + version + ", expected " + VERSION);
         }
@@ -309,15 +308,7 @@ public final class ReplicaTable {
             boolean pinned = in.getInt() == 1;
             long index = in.getLong();
             decodedGroups.add(new GroupReplicas(
-                    groupId,
-                    home,
-                    phase,
-                    pinned,
-                    readNodes(in),
-                    index,
-                    readNodes(in),
-                    readNodes(in),
-                    version == VERSION_WITHOUT_FORMER_TARGETS ? List.of() : readNodes(in)));
+                    groupId, home, phase, pinned, readNodes(in), index, readNodes(in), readNodes(in), readNodes(in)));
         }
         List<Drain> decodedDrains = new ArrayList<>();
         int drainCount = readCount(in);

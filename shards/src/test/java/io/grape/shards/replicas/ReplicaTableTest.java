@@ -140,15 +140,6 @@ class ReplicaTableTest {
     }
 
     @Test
-    void decodesVersionOneFormat() {
-        ReplicaTable decoded = new ReplicaTable(InitialShardTable.of(16, 1, List.of(9)));
-        decoded.decode(bytes(1, 1, 1, 2, 0, 0, 7, 0, 1, 2, 1, 2, 0, 0));
-        assertThat(decoded.get(1)).isNotNull();
-        assertThat(decoded.get(1).references(2)).isTrue();
-        assertThat(decoded.get(1).formerTargets()).isEmpty();
-    }
-
-    @Test
     void drainCanBeStartedRetargetedAndCancelled() {
         assertThat(table.drain(new Drain(2, 2, false))).isFalse();
         assertThat(table.drain(new Drain(2, ReplicaMove.NO_NODE, true))).isTrue();
@@ -211,7 +202,7 @@ class ReplicaTableTest {
     @Test
     void rejectsMalformedInput() {
         assertThatThrownBy(() -> table.decode(bytes(3, 0, 0))).hasMessageContaining("version 3");
-        assertThatThrownBy(() -> table.decode(bytes(1, 1 << 30, 0))).hasMessageContaining("entries");
+        assertThatThrownBy(() -> table.decode(bytes(2, 1 << 30, 0))).hasMessageContaining("entries");
         assertThatThrownBy(() -> GroupPhase.of(5)).isInstanceOf(IllegalArgumentException.class);
         assertThat(List.of(GroupPhase.values())).allMatch(phase -> GroupPhase.of(phase.code()) == phase);
     }

@@ -100,7 +100,7 @@ public record LoggedMigrationCommand(MigrationStage step, int shard, long migrat
     private static MigrationStage stepOf(GroupMigrationCommandDecoder command) {
         return switch (command.action()) {
             case IMPORT_BEGIN -> MigrationStage.IMPORT_BEGIN;
-            case EXPORT_BEGIN, EXPORT_IN_PLACE -> MigrationStage.EXPORT_BEGIN;
+            case EXPORT_BEGIN -> MigrationStage.EXPORT_BEGIN;
             case SEAL -> MigrationStage.SEAL;
             case VERIFY -> MigrationStage.VERIFY;
             case OWN -> MigrationStage.OWN;

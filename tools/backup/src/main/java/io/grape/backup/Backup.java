@@ -39,7 +39,7 @@ public final class Backup {
 
     /**
      * Creates a backup that includes every write acknowledged before this call, and shows
-     * {@linkplain BackupInfo#isOneInstant one instant} from feature version 3 on.
+     * {@linkplain BackupInfo#isOneInstant one instant}.
      * Transient errors are retried a few times.
      *
      * @param client a client whose key, if it has one, covers all collections

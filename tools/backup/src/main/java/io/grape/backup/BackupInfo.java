@@ -10,8 +10,7 @@ import java.util.Map;
  * @param collections the number of points by collection name
  * @param bytes size of its data, including that shared with other backups
  * @param addedBytes size of the data that this backup wrote
- * @param isOneInstant whether it shows one instant; false if the cluster was below feature version 3,
- *     or if release 0.2.0 made it
+ * @param isOneInstant whether it shows one instant, as every backup made since release 0.4.0 does
  */
 public record BackupInfo(
         String id,
@@ -20,7 +19,7 @@ public record BackupInfo(
         long bytes,
         long addedBytes,
         boolean isOneInstant) {
-    /** Stands for the UID of a cluster in which a node, or the backup command, was of release 0.2.0. */
+    /** Stands for the UID in a backup that records none. */
     public static final String UNKNOWN_CLUSTER = "unknown";
 
     /** Returns the number of points in all collections. */

@@ -197,7 +197,7 @@ public final class BackupRepository implements AutoCloseable {
         Manifest latest = manifest(complete.getLast());
         Map<String, List<String>> clusters = byCluster(complete);
         if (latest.points() > 0 && !latest.clusterUid().equals(BackupInfo.UNKNOWN_CLUSTER)) {
-            // These are taken to be from the same cluster, before its upgrade.
+            // Backups that record no UID are taken to be earlier ones of the same cluster.
             clusters.remove(BackupInfo.UNKNOWN_CLUSTER);
         }
         if (clusters.size() > 1) {

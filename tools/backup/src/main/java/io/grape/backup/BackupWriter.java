@@ -3,10 +3,8 @@ package io.grape.backup;
 import io.grape.client.ClusterSnapshot;
 import io.grape.client.GrapeClient;
 import io.grape.client.RowTransfer;
-import io.grape.client.admin.ClusterStatus;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
@@ -21,13 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Copies a running cluster into a repository, one range of ids at a time. */
 final class BackupWriter {
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration UID_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration UID_POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -39,10 +35,7 @@ final class BackupWriter {
     private final BackupListener listener;
     private final Retries retries;
     private final AtomicLong nextChunk = new AtomicLong();
-    /**
-     * The ranges of the parent or of an earlier attempt, by collection id. A parent without a UID may come from another
-     * cluster. That is safe, because only digests decide what is shared.
-     */
+    /** The ranges of the parent or of an earlier attempt, by collection id. */
     private final Map<Integer, List<Manifest.Range>> storedRanges = new HashMap<>();
 
     private String id = "";
@@ -60,30 +53,27 @@ final class BackupWriter {
     /** Creates a backup. Call once. */
     Manifest create(boolean isFull) {
         // Fails for a key that is limited to some collections, whose backup would silently omit the others.
-        int featureVersion = retries.get(client::status).activeFeatureVersion();
-        String clusterUid = retries.get(() -> awaitClusterUid(client));
-        boolean canPin = featureVersion >= FeatureVersion.RELEASE_0_3 || !clusterUid.equals(BackupInfo.UNKNOWN_CLUSTER);
-        return create(isFull, clusterUid, canPin ? client.bulk()::snapshot : null);
+        var _ = retries.get(client::status);
+        return create(isFull, retries.get(() -> awaitClusterUid(client)), client.bulk()::snapshot);
     }
 
-    /** @param snapshots pins the state of the cluster; null if it is too old for that */
-    Manifest create(boolean isFull, String clusterUid, @Nullable Supplier<ClusterSnapshot> snapshots) {
+    /** @param snapshots pins the state of the cluster */
+    Manifest create(boolean isFull, String clusterUid, Supplier<ClusterSnapshot> snapshots) {
         // The marker comes first, so that a concurrent prune keeps the chunks of the parent.
         id = repository.begin(Instant.now());
         if (!isFull) {
             latestCollections(repository, clusterUid)
                     .forEach(entry -> storedRanges.put(entry.definition().id(), entry.ranges()));
         }
-        List<Manifest.Entry> entries = snapshots == null ? unpinnedCopy().run() : copyOneInstant(snapshots);
-        Manifest manifest = new Manifest(id, clusterUid, snapshots != null, entries);
+        Manifest manifest = new Manifest(id, clusterUid, true, copyOneInstant(snapshots));
         repository.commit(manifest);
         return manifest;
     }
 
-    /** A cluster receives its UID shortly after it is created or upgraded, unless a member is down. */
+    /** A cluster receives its UID shortly after it is created. */
     private static String awaitClusterUid(GrapeClient client) {
         Optional<String> uid = client.admin().clusterUid();
-        if (uid.isEmpty() && !hasOlderNode(client)) {
+        if (uid.isEmpty()) {
             // Waits for a leader.
             client.listCollections();
             long deadlineNs = System.nanoTime() + UID_TIMEOUT.toNanos();
@@ -95,19 +85,11 @@ final class BackupWriter {
         return uid.orElse(BackupInfo.UNKNOWN_CLUSTER);
     }
 
-    private static boolean hasOlderNode(GrapeClient client) {
-        return client.admin().withTimeout(STATUS_TIMEOUT).status().nodes().stream()
-                .map(ClusterStatus.Node::status)
-                .anyMatch(node -> node != null && node.supportedFeatureVersion() < FeatureVersion.RELEASE_0_3);
-    }
-
-    /** A backup without a UID qualifies, so that the first one after an upgrade is incremental too. */
     private static List<Manifest.Entry> latestCollections(BackupRepository repository, String clusterUid) {
         try {
             return repository.listing().complete().reversed().stream()
                     .map(repository::manifest)
-                    .filter(backup ->
-                            List.of(clusterUid, BackupInfo.UNKNOWN_CLUSTER).contains(backup.clusterUid()))
+                    .filter(backup -> backup.clusterUid().equals(clusterUid))
                     .findFirst()
                     .map(Manifest::collections)
                     .orElse(List.of());
@@ -128,7 +110,7 @@ final class BackupWriter {
                     () -> copySnapshot(snapshots));
         } catch (GrapeException failure) {
             if (failure.code() == ErrorCode.STORAGE_FULL) {
-                return new UnchangedCopy(client, retries).run(unpinnedCopy(), failure);
+                return copyWithoutPins(failure);
             }
             if (failure.code() != ErrorCode.COMPACTED) {
                 throw failure;
@@ -154,11 +136,13 @@ final class BackupWriter {
         }
     }
 
-    private UnpinnedCopy unpinnedCopy() {
+    private List<Manifest.Entry> copyWithoutPins(GrapeException journalFull) {
         storedChunks = repository.chunkSizes();
-        return new UnpinnedCopy(
-                () -> withoutStaging(retries.get(client::listCollections)),
-                collection -> copy(collection, client.bulk().rows(collection)));
+        return new UnchangedCopy(client, retries)
+                .run(
+                        () -> withoutStaging(retries.get(client::listCollections)),
+                        collection -> copy(collection, client.bulk().rows(collection)),
+                        journalFull);
     }
 
     private static List<CollectionInfo> withoutStaging(List<CollectionInfo> collections) {

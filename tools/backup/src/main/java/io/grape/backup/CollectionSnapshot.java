@@ -5,7 +5,6 @@ import io.grape.client.GrapeClient;
 import io.grape.client.RowTransfer;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
@@ -49,7 +48,7 @@ public final class CollectionSnapshot {
      */
     public static boolean write(
             GrapeClient client, CollectionInfo collection, boolean mayPin, Destination destination) {
-        if (mayPin && Retries.DEFAULT.get(client::status).activeFeatureVersion() >= FeatureVersion.RELEASE_0_3) {
+        if (mayPin) {
             // A full node transfers its leadership if another replica can take it.
             return Retries.DEFAULT.repeatOn(
                     code -> code == ErrorCode.COMPACTED || code == ErrorCode.STORAGE_FULL, () -> {

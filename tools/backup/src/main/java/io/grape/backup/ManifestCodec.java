@@ -8,7 +8,6 @@ import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
 import io.grape.model.log.LogDecoder;
-import io.grape.model.schema.Sharding;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -19,10 +18,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Encodes a manifest as a line with the format version and a checksum, followed by JSON. See docs/design/backup.md. */
 final class ManifestCodec {
-    private static final String VERSION = "1";
+    private static final String VERSION = "2";
 
-    /** Used only if a collection has shard keys, which release 0.2.0 must not try to restore. */
-    private static final String KEYED_VERSION = "2";
+    /** Version 1 differs only in having no shard keys. */
+    private static final List<String> READABLE_VERSIONS = List.of("1", VERSION);
 
     private static final Pattern FILE = Pattern.compile("grape-backup (\\d+) ([0-9a-f]{8})\n(.*)", Pattern.DOTALL);
 
@@ -40,19 +39,16 @@ final class ManifestCodec {
                                 .put("cluster", manifest.clusterUid())
                                 .put("oneInstant", manifest.isOneInstant()))
                 + "\n";
-        boolean hasKeys = manifest.collections().stream()
-                .anyMatch(entry -> entry.definition().schema().sharding() == Sharding.BY_KEY);
-        String version = hasKeys ? KEYED_VERSION : VERSION;
-        return ("grape-backup " + version + " " + hexChecksum(json) + "\n" + json).getBytes(StandardCharsets.UTF_8);
+        return ("grape-backup " + VERSION + " " + hexChecksum(json) + "\n" + json).getBytes(StandardCharsets.UTF_8);
     }
 
     static Manifest decode(String id, byte[] bytes) {
         Matcher file = FILE.matcher(new String(bytes, StandardCharsets.UTF_8));
-        if (file.matches() && !List.of(VERSION, KEYED_VERSION).contains(file.group(1))) {
+        if (file.matches() && !READABLE_VERSIONS.contains(file.group(1))) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
                     "backup " + id + " has format " + file.group(1) + ", but this version reads formats up to "
-                            + KEYED_VERSION + "; upgrade Grape");
+                            + VERSION + "; upgrade Grape");
         }
         if (!file.matches() || !file.group(2).equals(hexChecksum(file.group(3)))) {
             throw BackupRepository.corrupt("the manifest of backup " + id + " fails its checksum");

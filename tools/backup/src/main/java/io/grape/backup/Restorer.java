@@ -87,7 +87,6 @@ final class Restorer {
         try {
             for (Manifest.Entry entry : entries) {
                 staged.add(retries.get(() -> createStaging(entry)));
-                checkIndexes(entry, staged.getLast());
                 load(entry, staged.getLast());
             }
             for (int i = 0; i < entries.size(); i++) {
@@ -134,16 +133,6 @@ final class Restorer {
         client.findCollection(collection.name())
                 .filter(current -> current.id() == collection.id())
                 .ifPresent(current -> client.dropCollection(current.name()));
-    }
-
-    /** During an upgrade, a cluster gives new text indexes the analysis of the older release. */
-    private static void checkIndexes(Manifest.Entry entry, CollectionInfo created) {
-        if (!created.schema().indexes().equals(entry.definition().schema().indexes())) {
-            throw new GrapeException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "the text indexes of '" + entry.definition().name()
-                            + "' need a later feature version; upgrade every node before restoring");
-        }
     }
 
     private static String hash(String name) {

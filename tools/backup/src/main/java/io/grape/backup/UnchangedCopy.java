@@ -8,8 +8,14 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.filter.Filter;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Copies one instant without appending to any log, which a full journal prevents. If no data group's change feed has an
@@ -23,9 +29,17 @@ record UnchangedCopy(GrapeClient client, Retries retries) {
     /** Bounds the wait for a lagging replica that serves the feed. */
     private static final int MAX_POLLS = 600;
 
-    /** Returns the result of the copy, or throws {@code STORAGE_FULL} if data may have changed meanwhile. */
-    List<Manifest.Entry> run(UnpinnedCopy copy, GrapeException journalFull) {
-        List<CollectionInfo> collections = copy.catalog().get();
+    /**
+     * Returns the copied collections, or throws {@code STORAGE_FULL} if data may have changed meanwhile.
+     *
+     * @param catalog lists the collections
+     * @param copy copies the latest rows of one
+     */
+    List<Manifest.Entry> run(
+            Supplier<List<CollectionInfo>> catalog,
+            Function<CollectionInfo, List<Manifest.Range>> copy,
+            GrapeException journalFull) {
+        List<CollectionInfo> collections = catalog.get();
         if (collections.isEmpty()) {
             return List.of();
         }
@@ -33,19 +47,31 @@ record UnchangedCopy(GrapeClient client, Retries retries) {
         Supplier<List<Position>> positions =
                 () -> client.on(collections.getFirst()).count(Filter.all()).positions();
         List<Position> before = retries.get(positions);
-        List<Manifest.Entry> entries = copy.run();
-        List<Integer> copiedIds =
-                entries.stream().map(entry -> entry.definition().id()).toList();
-        if (!copiedIds.equals(collections.stream().map(CollectionInfo::id).toList())
-                || !areGroupsUnchanged(before, retries.get(positions))) {
-            throw new GrapeException(
-                    ErrorCode.STORAGE_FULL,
-                    "the backup cannot show one instant, because a journal is full and data changed during the copy;"
-                            + " free disk space or stop the writers, and create it again. Cause: "
-                            + journalFull.getMessage(),
-                    journalFull);
+        Map<Integer, List<Manifest.Range>> copied = new HashMap<>();
+        try {
+            collections.forEach(collection -> copied.put(collection.id(), copy.apply(collection)));
+        } catch (GrapeException failure) {
+            throw failure.code() == ErrorCode.UNKNOWN_COLLECTION ? changed(journalFull) : failure;
         }
-        return entries;
+        // The definitions are read last, so that they describe every column in the rows except dropped ones.
+        List<CollectionInfo> latest = catalog.get();
+        Set<Integer> latestIds = latest.stream().map(CollectionInfo::id).collect(Collectors.toSet());
+        if (!latestIds.equals(copied.keySet()) || !areGroupsUnchanged(before, retries.get(positions))) {
+            throw changed(journalFull);
+        }
+        return latest.stream()
+                .map(collection -> new Manifest.Entry(
+                        collection.definition(), Objects.requireNonNull(copied.get(collection.id()))))
+                .toList();
+    }
+
+    private static GrapeException changed(GrapeException journalFull) {
+        return new GrapeException(
+                ErrorCode.STORAGE_FULL,
+                "the backup cannot show one instant, because a journal is full and data changed during the copy;"
+                        + " free disk space or stop the writers, and create it again. Cause: "
+                        + journalFull.getMessage(),
+                journalFull);
     }
 
     private boolean areGroupsUnchanged(List<Position> before, List<Position> after) {

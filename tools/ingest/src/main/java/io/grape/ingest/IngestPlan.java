@@ -28,8 +28,7 @@ record IngestPlan(Inputs inputs, Map<UUID, Long> firstIds, int maxBatchPoints) i
      * @param collectionId current collection id, included to detect a collection that was dropped and recreated
      */
     String fingerprint(int collectionId) {
-        // Unused options that were added after 0.2.0 are left out, so that its imports can still be resumed.
-        String options = inputs.options().toString().replaceAll(", shardKey(Column)?=null", "");
+        String options = inputs.options().toString();
         ShardKey key = inputs.options().shardKey();
         if (key != null) {
             // The text form abbreviates a long key.

@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Containers that share the parent directory can have the same endpoint and process id, hence the random number.
- * Release 0.2.0 ignores names with dots in these places, so it does not delete a directory that is in use either.
  *
  * <p>A directory is stale once its {@link DriverLock} has been released.
  */
@@ -39,7 +38,7 @@ final class DriverDirectory {
     private static final String NODE_PREFIX = "grape-node-";
     private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(100);
 
-    /** A node of release 0.2.0 survives a pause of up to ten minutes. */
+    /** Covers a driver that is paused before it takes the lock, or that Grape did not launch. */
     private static final Duration MAX_PAUSE_WITHOUT_LOCK = Duration.ofMinutes(11);
 
     private DriverDirectory() {}

@@ -25,7 +25,7 @@ final class DriverLock implements AutoCloseable {
         HELD,
         /** The driver's process has exited. */
         RELEASED,
-        /** The driver is starting, or is of release 0.2.0, or the directory is being deleted. */
+        /** The driver is starting, or Grape did not launch it, or the directory is being deleted. */
         ABSENT
     }
 

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * Graph manifest v4, little-endian; D = dimension, E = entry points, C = checksum chunks for the indexed nodes
  * offset  size  field          meaning
  *      0     8  magic          "GRAPEGRA"
- *      8     4  formatVersion  4
+ *      8     4  formatVersion  5
  *     12     4  dimension      D
  *     16     4  nodesPerFile   maximum number of nodes per file
  *     20     4  indexed        rows below this were inserted, or skipped as deleted
@@ -31,8 +31,7 @@ import java.util.zip.CRC32C;
  *     64     8  growthSum      sum of the {@link DistanceGrowth} samples, float64
  *     72     8  growthSamples  number of samples
  *     80     8  sequence       highest sequence number whose deletions the graph may reflect
- *     88     8  barrier        sequence number of row indexed - 1; only release 0.2 uses it
- *     96   4 D  centroid       mean of the training rows, float32
+ *     88   4 D  centroid       mean of the training rows, float32
  *      +   4 E  entry          entry point node ids
  *      +   4 C  checksum       see {@link CodeChecksums}
  *      +     4  crc            CRC32C of all preceding bytes
@@ -56,9 +55,8 @@ record GraphManifest(
      * @param indexed rows below this were inserted, or skipped as deleted
      * @param offered number of nodes offered to the entry point sample
      * @param sequence highest sequence number that the graph may depend on
-     * @param barrier sequence number at which release 0.2 resumes its checks for deleted nodes
      */
-    record Progress(int indexed, long offered, long sequence, long barrier) {}
+    record Progress(int indexed, long offered, long sequence) {}
 
     /**
      * Values used to verify that the graph matches the store and that its codes are intact.
@@ -79,8 +77,8 @@ record GraphManifest(
 
     static final String FILE_NAME = "graph.manifest";
 
-    private static final int FORMAT_VERSION = 4;
-    private static final int FIXED_BYTES = 96;
+    private static final int FORMAT_VERSION = 5;
+    private static final int FIXED_BYTES = 88;
     private static final long MAGIC = 0x4152474550415247L; // "GRAPEGRA"
 
     /** Durably deletes the manifest. */
@@ -110,7 +108,7 @@ record GraphManifest(
         bytes.putLong(progress.offered());
         bytes.putLong(fingerprints.first()).putLong(fingerprints.last());
         bytes.putDouble(growth.sum()).putLong(growth.samples());
-        bytes.putLong(progress.sequence()).putLong(progress.barrier());
+        bytes.putLong(progress.sequence());
         for (float component : centroid) {
             bytes.putFloat(component);
         }
@@ -183,7 +181,7 @@ record GraphManifest(
         }
         Fingerprints fingerprints = new Fingerprints(bytes.getLong(48), bytes.getLong(56), checksums);
         Growth growth = new Growth(bytes.getDouble(64), bytes.getLong(72));
-        Progress progress = new Progress(bytes.getInt(20), bytes.getLong(40), bytes.getLong(80), bytes.getLong(88));
+        Progress progress = new Progress(bytes.getInt(20), bytes.getLong(40), bytes.getLong(80));
         return new GraphManifest(config, progress, fingerprints, growth, centroid, entries);
     }
 

@@ -394,7 +394,7 @@ public final class VectorGraph implements AutoCloseable {
         }
         return new GraphManifest(
                 config,
-                new GraphManifest.Progress(upTo, entries.offered(), sequence, rows.createdAt(upTo - 1)),
+                new GraphManifest.Progress(upTo, entries.offered(), sequence),
                 new GraphManifest.Fingerprints(rows.fingerprint(0), rows.fingerprint(upTo - 1), codeChecksums),
                 new GraphManifest.Growth(growth.sum(), growth.samples()),
                 centroid,

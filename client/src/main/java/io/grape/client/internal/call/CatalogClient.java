@@ -96,14 +96,7 @@ public final class CatalogClient {
     public CollectionInfo create(String name, CollectionSchema schema, boolean mustBeNew) {
         Names.checkCollection(name);
         commit(router.request().createCollection(name, schema, mustBeNew));
-        CollectionInfo created = get(name);
-        if (schema.expiryField() != null && created.schema().expiryField() == null) {
-            throw new GrapeException(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    "collection '" + name + "' exists, but its points do not expire, because a node of release 0.2.0"
-                            + " ignored the setting; upgrade every node, then set the expiry field");
-        }
-        return created;
+        return get(name);
     }
 
     public void drop(String name) {

@@ -149,12 +149,7 @@ public final class QueryCall implements StageTransport {
     }
 
     public List<ShardKey> shardKeys() {
-        return mayHaveShardKeys() ? coordinator().shardKeys() : List.of();
-    }
-
-    /** Nodes of release 0.2 know no keys. Newer ones must be asked, because the cached collection may have been replaced. */
-    private boolean mayHaveShardKeys() {
-        return collection.schema().sharding() == Sharding.BY_KEY || router.allowsCompactMessages();
+        return coordinator().shardKeys();
     }
 
     public CountResult count(Filter filter) {
@@ -229,9 +224,6 @@ public final class QueryCall implements StageTransport {
             }
             keys.addAll(named);
         }
-        if (!mayHaveShardKeys()) {
-            throw Stage.needsCustomSharding();
-        }
         BitSet shards = new BitSet();
         for (ShardKey key : keys) {
             PointId stored = new StoredIds(key).keyRecord();
@@ -271,17 +263,10 @@ public final class QueryCall implements StageTransport {
     }
 
     @Override
-    public boolean allowsGrouping() {
-        // Both were added by the same feature version.
-        return router.allowsCompactMessages();
-    }
-
-    @Override
     public boolean needsOneSnapshot(Stage stage) {
         List<ShardKey> keys = stage.namedKeys();
         boolean hasOneGroup = router.table().soleOwner() != ShardTable.MULTIPLE_OWNERS;
-        // Nodes of release 0.2 cannot list enough versions at once.
-        return router.allowsCompactMessages() && (hasOneGroup || (keys != null && keys.size() == 1));
+        return hasOneGroup || (keys != null && keys.size() == 1);
     }
 
     @Override

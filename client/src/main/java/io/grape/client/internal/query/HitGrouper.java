@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Groups the hits of one query by a payload field. Used once, by one thread.
  *
  * <p>It runs the query unless it has a filter, finds more keys if there are too few, and fills the keys that may have more hits. Each of the
- * last two steps is one stage with a {@link Grouping}. With prefetches, or nodes of release 0.2, they instead repeat the
+ * last two steps is one stage with a {@link Grouping}. With prefetches, they instead repeat the
  * query with a filter on the keys.
  */
 final class HitGrouper {

@@ -11,7 +11,6 @@ import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
 import io.grape.model.stage.IdRestriction;
-import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import java.util.ArrayList;
@@ -80,7 +79,7 @@ final class QueryEvaluator {
 
     /** Returns whether {@link #evaluateGrouped} can evaluate a request without MMR. */
     boolean canGroupInStage(QueryRequest request) {
-        return request.prefetch().isEmpty() && transport.allowsGrouping();
+        return request.prefetch().isEmpty();
     }
 
     /** Evaluates a request as one stage that limits the hits per key. */
@@ -156,7 +155,7 @@ final class QueryEvaluator {
             input.hits().forEach(hit -> scores.put(hit.id(), hit.score()));
             prefetched.add(scores);
         }
-        long seed = request.query() instanceof Query.Sample ? Ranking.sampleSeed(seeds.getAsLong()) : 0;
+        long seed = request.query() instanceof Query.Sample ? seeds.getAsLong() : 0;
         return new Stage.Points(
                 request, prefetched, null, seed, node.groupBy(), null, null, node.restriction(), false, false);
     }

@@ -14,9 +14,6 @@ public interface StageTransport {
     /** Returns the transport for a collection name or alias, which is this one if it names the same collection. */
     StageTransport to(String collection);
 
-    /** Returns whether every node applies {@link Stage.Points#grouping}. */
-    boolean allowsGrouping();
-
     /** Returns whether a stage reads one shard key or the only data group, and so must see atomic writes whole. */
     default boolean needsOneSnapshot(Stage stage) {
         return false;

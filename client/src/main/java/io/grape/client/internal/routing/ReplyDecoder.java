@@ -137,7 +137,6 @@ public final class ReplyDecoder {
         long uid = new StatusReplyDecoder()
                 .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
                 .clusterUid();
-        // The reply of an older node lacks the field, which then decodes as a negative number.
         return uid > 0 ? Optional.of(HexFormat.of().toHexDigits(uid)) : Optional.empty();
     }
 

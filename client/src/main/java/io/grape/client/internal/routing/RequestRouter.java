@@ -9,7 +9,6 @@ import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestResplitter;
 import io.grape.client.session.RequestSlot;
 import io.grape.client.session.SlotRouter;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
@@ -54,6 +53,8 @@ public final class RequestRouter implements RequestResplitter {
     /** Prevents a deadlock between callers that each hold some slots and wait for more. */
     private final ReentrantLock multiSlotLock;
 
+    private volatile boolean allowsCompactMessages = true;
+
     /**
      * Creates a router.
      *
@@ -85,6 +86,7 @@ public final class RequestRouter implements RequestResplitter {
         this.scatterPool = shared.scatterPool;
         this.multiSlotLock = shared.multiSlotLock;
         this.waitingReads = shared.waitingReads;
+        this.allowsCompactMessages = shared.allowsCompactMessages;
     }
 
     /** Returns a view of this router with another time limit. */
@@ -128,11 +130,9 @@ public final class RequestRouter implements RequestResplitter {
         return Math.min(core.maxBatchPoints(), GroupSizeEncodingEncoder.numInGroupMaxValue());
     }
 
-    /** Returns the maximum points in a plain upsert or delete. Older nodes apply their limit even to an atomic one. */
+    /** Returns the maximum points in a plain upsert or delete. With one group it is atomic, and may exceed the limit. */
     public int maxWritePoints() {
-        return hasOneGroup() && core.featureVersion() >= FeatureVersion.RELEASE_0_3
-                ? GroupSizeEncodingEncoder.numInGroupMaxValue()
-                : maxPoints();
+        return hasOneGroup() ? GroupSizeEncodingEncoder.numInGroupMaxValue() : maxPoints();
     }
 
     private boolean hasOneGroup() {
@@ -144,9 +144,14 @@ public final class RequestRouter implements RequestResplitter {
         return Math.min(MessageLimits.MAX_ENTRY_BYTES, core.maxMessageLength());
     }
 
-    /** Returns whether every node accepts the compact messages of the collection API. */
+    /** Returns whether the collection API sends simple requests as compact messages. */
     public boolean allowsCompactMessages() {
-        return core.featureVersion() >= FeatureVersion.RELEASE_0_3;
+        return allowsCompactMessages;
+    }
+
+    /** Makes the collection API send only general messages, so that tests can compare the two forms. */
+    public void disableCompactMessages() {
+        allowsCompactMessages = false;
     }
 
     public void checkNotPollingThread() {

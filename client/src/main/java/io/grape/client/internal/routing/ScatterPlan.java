@@ -130,7 +130,7 @@ final class ScatterPlan {
                 yield searches.reset(table, partCount, k, isAscending(request), isLinearizable);
             }
             case CONCATENATE -> new QueryGather(target, table, partCount, isLinearizable).within(request.readShards());
-            case NONE, TOP_K_PER_QUERY -> throw new IllegalStateException(request.operation() + " has no merge rule");
+            case NONE -> throw new IllegalStateException(request.operation() + " has no merge rule");
         };
     }
 

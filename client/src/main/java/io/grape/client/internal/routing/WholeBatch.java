@@ -2,7 +2,6 @@ package io.grape.client.internal.routing;
 
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
@@ -33,10 +32,7 @@ record WholeBatch(CollectionInfo collection, List<PointId> ids, List<Update> upd
 
     /** Returns whether a plain write of the given encoded size must not be divided. */
     static boolean isRequired(Splitter splitter, long bytes) {
-        RequestRouter router = splitter.router();
-        return splitter.hasOneGroup()
-                && bytes <= router.maxEntryBytes()
-                && router.core().featureVersion() >= FeatureVersion.RELEASE_0_3;
+        return splitter.hasOneGroup() && bytes <= splitter.router().maxEntryBytes();
     }
 
     /**

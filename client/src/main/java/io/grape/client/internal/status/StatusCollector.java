@@ -58,8 +58,7 @@ public final class StatusCollector {
                         group.groupId(), group.members(), responses(pending), shardsOf(table, group.groupId())));
             }
         });
-        return new ClusterStatus(
-                nodes, groups, table.shardCount(), assess(nodes, groups, LegacyProgressCheck.run(groups, query)));
+        return new ClusterStatus(nodes, groups, table.shardCount(), assess(nodes, groups));
     }
 
     private static List<NodeStatus> responses(List<CompletableFuture<NodeStatus>> pending) {
@@ -85,8 +84,8 @@ public final class StatusCollector {
                 .count();
     }
 
-    private static Health assess(List<Node> nodes, List<Group> groups, List<Problem> observedByClient) {
-        List<Problem> problems = new ArrayList<>(observedByClient);
+    private static Health assess(List<Node> nodes, List<Group> groups) {
+        List<Problem> problems = new ArrayList<>();
         List<Problem> unreachable = new ArrayList<>();
         for (Node node : nodes) {
             NodeStatus status = node.status();

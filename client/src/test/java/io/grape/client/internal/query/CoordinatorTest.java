@@ -27,7 +27,6 @@ import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.model.stage.Grouping;
 import io.grape.model.stage.IdPosition;
-import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;
@@ -48,7 +47,6 @@ class CoordinatorTest {
     private final List<List<Stage>> requests = new ArrayList<>();
     private final ArrayDeque<List<StageResult>> script = new ArrayDeque<>();
     private final Coordinator coordinator = new Coordinator(new ScriptedTransport(), () -> 1);
-    private boolean allowsGrouping = true;
     private int maxStages = Stage.MAX_PER_REQUEST;
 
     private final class ScriptedTransport implements StageTransport {
@@ -70,11 +68,6 @@ class CoordinatorTest {
         @Override
         public StageTransport to(String collection) {
             return new ScriptedTransport();
-        }
-
-        @Override
-        public boolean allowsGrouping() {
-            return allowsGrouping;
         }
 
         @Override
@@ -134,7 +127,6 @@ class CoordinatorTest {
                 .hits();
         assertThat(hits).extracting(hit -> hit.id().number()).containsExactly(5L, 7L, 3L);
         assertThat(hits).allMatch(hit -> hit.orderValue() == null);
-        assertThat(Ranking.allowsDrawnPriorities(sent(0).seed())).isTrue();
     }
 
     private static StageHit drawn(long id, double priority) {
@@ -264,16 +256,24 @@ class CoordinatorTest {
     }
 
     @Test
-    void olderNodesFindGroupsWithFiltersAndALateBetterGroupComesFirst() {
-        allowsGrouping = false;
-        reply(points(hit(1, 8, "a"), hit(2, 7, "a")), points(hit(3, 6, "a"), hit(4, 5, "a")));
-        reply(points(hit(5, 9, "b")), points());
-        reply(points(), points(hit(6, 1, "b")));
-        assertThat(coordinator.groups(nearest(1).limit(2).groupBy("k").groupSize(2)))
+    void roundsFindGroupsWithFiltersAndALateBetterGroupComesFirst() {
+        // Each round has a stage for the prefetch and one for the query.
+        for (StageResult round : List.of(
+                points(hit(1, 8, "a"), hit(2, 7, "a"), hit(3, 6, "a"), hit(4, 5, "a")),
+                points(hit(5, 9, "b")),
+                points(hit(6, 1, "b")))) {
+            reply(round, points());
+            reply(round, points());
+        }
+        assertThat(coordinator.groups(nearest(1)
+                        .prefetch(nearest(1).limit(4))
+                        .limit(2)
+                        .groupBy("k")
+                        .groupSize(2)))
                 .flatExtracting(HitGroup::hits)
                 .extracting(Hit::id)
                 .isEqualTo(PointId.list(5, 6, 1, 2));
-        assertThat(List.of(sent(1), sent(2)))
+        assertThat(List.of(sent(2), sent(4)))
                 .allMatch(stage ->
                         stage.grouping() == null && !stage.request().filter().isAll());
     }

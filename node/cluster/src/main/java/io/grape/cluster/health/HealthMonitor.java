@@ -1,7 +1,6 @@
 package io.grape.cluster.health;
 
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.codecs.FeatureVersion;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.health.Health;
@@ -125,21 +124,7 @@ public final class HealthMonitor implements Agent {
     public Health health() {
         List<Health.Group> known =
                 groups.router().table().groups().stream().map(this::describe).toList();
-        List<Problem> fromPeers = groups.metadata().state().featureVersion() < FeatureVersion.RELEASE_0_3
-                ? legacyReports()
-                : reports.received();
-        return new Health(known, concat(localProblems(), fromPeers));
-    }
-
-    /** Compatibility with release 0.2.0, whose nodes report only that a replica is quarantined. */
-    private List<Problem> legacyReports() {
-        List<Problem> problems = new ArrayList<>();
-        for (ShardGroup group : groups.router().table().groups()) {
-            for (int nodeId : groups.quarantinedPeers(group.groupId())) {
-                problems.add(Problem.ofReplica(Kind.QUARANTINED, nodeId, group.groupId(), false, "is quarantined"));
-            }
-        }
-        return problems;
+        return new Health(known, concat(localProblems(), reports.received()));
     }
 
     private Health.Group describe(ShardGroup group) {

@@ -1,6 +1,5 @@
 package io.grape.cluster.health;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.HealthReportDecoder;
 import io.grape.codecs.sbe.HealthReportEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -40,8 +39,7 @@ final class PeerReports {
     }
 
     void send(List<Problem> problems) {
-        if ((problems.isEmpty() && !hasReported)
-                || groups.metadata().state().featureVersion() < FeatureVersion.RELEASE_0_3) {
+        if (problems.isEmpty() && !hasReported) {
             return;
         }
         hasReported = !problems.isEmpty();

@@ -42,14 +42,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * placement, migrations and rebalance run.
  *
  * <pre>
- * Format version 7, little-endian. Version 6 is written until the cluster has a UID.
+ * Format version 7, little-endian
  * offset  size  field         meaning
- *      0     4  version       6 or 7
+ *      0     4  version       7
  *      4     2  bootstrapped  1 once the bootstrap entry is applied
  *      6     2  initialGroups data groups at bootstrap, or 0 if a node may be configured with any number
  *      8     8  epoch         shard table epoch
  *     16     4  shardCount    S, a power of two
- *     20     8  clusterUid    only in version 7
+ *     20     8  clusterUid    0 until it is assigned
  *      +     *  nodes         see NodeRegistry
  *      +     4  groupCount    number of groups
  *      +     *  groups        per group: int groupId, int memberCount, int nodeId per member
@@ -64,7 +64,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class ClusterState implements ClusterSummary {
     private static final int VERSION = 7;
-    private static final int VERSION_WITHOUT_UID = 6;
     private static final int INITIAL_GROUPS_OFFSET = 6;
 
     private final ShardRouter router;
@@ -471,16 +470,12 @@ public final class ClusterState implements ClusterSummary {
     public byte[] save() {
         ShardTable saved = table;
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024);
-        boolean hasUid = clusterUid != 0;
-        int position = putInt(out, 0, hasUid ? VERSION : VERSION_WITHOUT_UID);
+        int position = putInt(out, 0, VERSION);
         position = putInt(out, position, initialGroups << Short.SIZE | (bootstrapped ? 1 : 0));
         out.putLong(position, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
         position = putInt(out, position + Long.BYTES, saved.shardCount());
-        if (hasUid) {
-            out.putLong(position, clusterUid, ByteOrder.LITTLE_ENDIAN);
-            position += Long.BYTES;
-        }
-        position = registry.encode(out, position, hasUid);
+        out.putLong(position, clusterUid, ByteOrder.LITTLE_ENDIAN);
+        position = registry.encode(out, position + Long.BYTES);
         position = putInt(out, position, saved.groups().size());
         for (ShardGroup group : saved.groups()) {
             position = putInt(out, position, group.groupId());
@@ -557,9 +552,8 @@ public final class ClusterState implements ClusterSummary {
         in.position(2 * Integer.BYTES);
         long epoch = in.getLong();
         int shardCount = in.getInt();
-        boolean hasUid = in.getInt(0) == VERSION;
-        in.position(in.position() + (hasUid ? Long.BYTES : 0));
-        NodeRegistry.decode(in, hasUid);
+        in.position(in.position() + Long.BYTES);
+        NodeRegistry.decode(in);
         return readTable(in, epoch, shardCount);
     }
 
@@ -567,7 +561,7 @@ public final class ClusterState implements ClusterSummary {
     public void load(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         int version = in.getInt();
-        if (version != VERSION && version != VERSION_WITHOUT_UID) {
+        if (version != VERSION) {
             throw new IllegalArgumentException(
                     "unsupported cluster state version " + version + ", expected " + VERSION);
         }
@@ -577,8 +571,8 @@ public final class ClusterState implements ClusterSummary {
         int shardCount = in.getInt();
         checkInitialTable(shardCount, savedInitialGroups);
         initialGroups = savedInitialGroups;
-        clusterUid = version == VERSION ? in.getLong() : 0;
-        NodeRegistry savedRegistry = NodeRegistry.decode(in, version == VERSION);
+        clusterUid = in.getLong();
+        NodeRegistry savedRegistry = NodeRegistry.decode(in);
         install(readTable(in, epoch, shardCount));
         int rebalanceLength = in.getInt();
         rebalance.decode(new UnsafeBuffer(state), in.position(), rebalanceLength);

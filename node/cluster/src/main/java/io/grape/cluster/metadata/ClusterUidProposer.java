@@ -1,7 +1,6 @@
 package io.grape.cluster.metadata;
 
 import io.grape.cluster.Proposer;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SetClusterUidEncoder;
 import io.grape.platform.HotPath;
@@ -12,7 +11,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
-/** Gives the cluster its UID once the feature version allows it. Confined to the ingress thread. */
+/** Gives a new or recovered cluster its UID. Confined to the ingress thread. */
 public final class ClusterUidProposer implements Agent {
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -42,10 +41,8 @@ public final class ClusterUidProposer implements Agent {
     @Override
     @HotPath
     public int doWork() {
-        boolean isDue = cluster.clusterUid() == 0
-                && metadata.state().featureVersion() >= FeatureVersion.RELEASE_0_3
-                && metadata.status().isLeader()
-                && clock.nanoTime() - nextAttemptNs >= 0;
+        boolean isDue =
+                cluster.clusterUid() == 0 && metadata.status().isLeader() && clock.nanoTime() - nextAttemptNs >= 0;
         return isDue ? propose() : 0;
     }
 

@@ -20,7 +20,7 @@ import org.agrona.MutableDirectBuffer;
  * int nodeId, int endpointLength (0 for a removed node), UTF-8 endpoint
  * then int count, and for each spec in id order: int nodeId, double weight, int zoneLength, UTF-8 zone
  * then int count, and for each report in id order: int nodeId, int featureVersion
- * then, from version 7 of ClusterState, int count, and for each moved node in id order: int nodeId, int moves
+ * then int count, and for each moved node in id order: int nodeId, int moves
  * </pre>
  *
  * @param nodes the endpoint of each added or moved node, or an empty string for a removed node
@@ -68,7 +68,7 @@ public record NodeRegistry(
         return new NodeRegistry(with(nodeId, endpoint).nodes, specs, featureVersions, updated);
     }
 
-    /** Replicas compare this hash, so without moves it is the same as in release 0.2.0. */
+    /** Returns the registry's part of the state hash that replicas compare. */
     int stateHash() {
         return ((moves.hashCode() * 31 + nodes.hashCode()) * 31 + specs.hashCode()) * 31 + featureVersions.hashCode();
     }
@@ -126,7 +126,7 @@ public record NodeRegistry(
         return new NodeRegistry(updated, specs, featureVersions, moves);
     }
 
-    int encode(MutableDirectBuffer out, int offset, boolean hasMoves) {
+    int encode(MutableDirectBuffer out, int offset) {
         int position = offset;
         out.putInt(position, nodes.size(), ByteOrder.LITTLE_ENDIAN);
         position += Integer.BYTES;
@@ -144,7 +144,7 @@ public record NodeRegistry(
             position += out.putStringUtf8(position, spec.zone(), ByteOrder.LITTLE_ENDIAN);
         }
         position = putMap(out, position, featureVersions);
-        return hasMoves ? putMap(out, position, moves) : position;
+        return putMap(out, position, moves);
     }
 
     private static int putMap(MutableDirectBuffer out, int offset, Map<Integer, Integer> values) {
@@ -159,7 +159,7 @@ public record NodeRegistry(
     }
 
     /** Decodes the output of {@link #encode} from a little-endian buffer. */
-    static NodeRegistry decode(ByteBuffer in, boolean hasMoves) {
+    static NodeRegistry decode(ByteBuffer in) {
         Map<Integer, String> nodes = new TreeMap<>();
         int count = in.getInt();
         for (int i = 0; i < count; i++) {
@@ -171,7 +171,7 @@ public record NodeRegistry(
             specs.put(spec.nodeId(), spec);
         }
         Map<Integer, Integer> featureVersions = readMap(in);
-        return new NodeRegistry(nodes, specs, featureVersions, hasMoves ? readMap(in) : Map.of());
+        return new NodeRegistry(nodes, specs, featureVersions, readMap(in));
     }
 
     private static Map<Integer, Integer> readMap(ByteBuffer in) {

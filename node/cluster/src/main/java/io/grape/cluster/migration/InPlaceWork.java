@@ -1,6 +1,5 @@
 package io.grape.cluster.migration;
 
-import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.InPlaceProgress;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.MigrationTable;
@@ -16,7 +15,7 @@ import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's background work for one migration in place. None of it is replicated, and any node can start it again from
+ * This node's background work for one migration. None of it is replicated, and any node can start it again from
  * the replicated state. Confined to the inbound agent's thread.
  */
 final class InPlaceWork implements AutoCloseable {
@@ -69,8 +68,7 @@ final class InPlaceWork implements AutoCloseable {
     }
 
     private boolean isImporting(ShardObservation destination) {
-        DestinationView view = destination.views().destination();
-        return view.inPlace().isImporting() && view.ownership().staging() == migrationId;
+        return destination.views().destination().ownership().staging() == migrationId;
     }
 
     /** Starts, advances or ends the {@link #export}. */
@@ -89,7 +87,7 @@ final class InPlaceWork implements AutoCloseable {
         export.poll(destination.views(), nowNs);
     }
 
-    /** Returns the export of the local source replica, or null if there is none in place. */
+    /** Returns the export of the local source replica, or null if there is none. */
     @Nullable
     ShardExport export() {
         return export;
@@ -101,10 +99,6 @@ final class InPlaceWork implements AutoCloseable {
         if (group == null || !observed.isLocalLeader()) {
             stopPurge();
             return false;
-        }
-        if (!observed.views().destination().inPlace().isPurgePending()) {
-            // A staged migration deleted the rows when it dropped the shard.
-            return true;
         }
         PurgeScan scan = purge == null ? startPurge(group, nowNs) : purge;
         if (scan == null) {

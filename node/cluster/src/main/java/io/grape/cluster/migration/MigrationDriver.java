@@ -21,7 +21,6 @@ import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.migration.ExportDigest;
 import io.grape.store.migration.InPlaceImport;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.storage.CollectionStore;
@@ -57,8 +56,6 @@ public final class MigrationDriver implements PeriodicTask {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final int SHARDS_PER_INTERVAL = 8;
-    /** More than the number of rows in the chunks that a copy round has in flight. */
-    private static final int MAX_UNAPPLIED_ROWS = 4096;
 
     private final HostedGroups groups;
     private final ClusterState cluster;
@@ -288,9 +285,8 @@ public final class MigrationDriver implements PeriodicTask {
         if (step == MigrationStep.COPY) {
             return copy(entry, source, destination, nowNs);
         }
-        if (step == MigrationStep.SEAL
-                && destinationViews.destination().inPlace().isImporting()) {
-            return sealInPlace(entry, source, destination, nowNs);
+        if (step == MigrationStep.SEAL) {
+            return seal(entry, source, destination, nowNs);
         }
         copies.stop(entry.shard());
         boolean isReady = switch (step) {
@@ -302,8 +298,7 @@ public final class MigrationDriver implements PeriodicTask {
     }
 
     /** Proposes the seal once the cutover would be short, and keeps copying until it has been applied. */
-    private int sealInPlace(
-            MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, long nowNs) {
+    private int seal(MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, long nowNs) {
         ShardExport export = workOf(entry).export();
         if (export == null) {
             // This node sends nothing, but may have to reject the copy for lack of capacity.
@@ -326,9 +321,12 @@ public final class MigrationDriver implements PeriodicTask {
             return propose(MigrationStep.VERIFY, entry, source, destination, nowNs);
         }
         ShardExport export = workOf(entry).export();
-        ExportDigest digest = export == null ? null : export.digest();
-        if (isReadyLeader(destination.localGroup()) && source.localGroup() != null) {
-            int work = copies.send(entry, source.localGroup(), digest, destination, groups.nodeId(), nowNs);
+        if (export == null) {
+            copies.stop(entry.shard());
+            return 0;
+        }
+        if (isReadyLeader(destination.localGroup())) {
+            int work = copies.send(entry, export.source(), export.digest(), destination, groups.nodeId(), nowNs);
             // VERIFY follows the last chunk in the same log, so there is no need to wait for the chunk to be applied.
             return copies.isFinalChunkProposed(entry.shard())
                     ? work + propose(MigrationStep.VERIFY, entry, source, destination, nowNs)
@@ -340,8 +338,8 @@ public final class MigrationDriver implements PeriodicTask {
                 && !destination.isLocalLeader()
                 && to >= 0
                 && !peers.hostsReplica(to, entry.migration().source());
-        if (isSender && source.localGroup() != null) {
-            return copies.send(entry, source.localGroup(), digest, destination, to, nowNs);
+        if (isSender) {
+            return copies.send(entry, export.source(), export.digest(), destination, to, nowNs);
         }
         copies.stop(entry.shard());
         return 0;
@@ -375,7 +373,8 @@ public final class MigrationDriver implements PeriodicTask {
                 isLeaderOf(to)
                         && hasCurrentFeatures(to)
                         && proposer.proposeToGroup(to, GroupMigrationAction.IMPORT_BEGIN, entry, epoch);
-            case EXPORT_BEGIN -> isLeaderOf(from) && proposeExport(entry, destination, epoch);
+            case EXPORT_BEGIN ->
+                isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.EXPORT_BEGIN, entry, epoch);
             case SEAL ->
                 isLeaderOf(from)
                         && cutoverBatcher.tryAdd(from)
@@ -414,15 +413,6 @@ public final class MigrationDriver implements PeriodicTask {
         return offered ? 1 : 0;
     }
 
-    /** An import in place proves that the cluster has activated feature version 3, so every replica knows the action. */
-    private boolean proposeExport(MigrationTable.Entry entry, ShardObservation destination, long epoch) {
-        GroupMigrationAction action =
-                destination.views().destination().inPlace().isImporting()
-                        ? GroupMigrationAction.EXPORT_IN_PLACE
-                        : GroupMigrationAction.EXPORT_BEGIN;
-        return proposer.proposeToGroup(entry.migration().source(), action, entry, epoch);
-    }
-
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean raiseAlarm(MigrationTable.Entry entry, boolean isRetry) {
         if (!isRetry) {
@@ -447,7 +437,7 @@ public final class MigrationDriver implements PeriodicTask {
     }
 
     /**
-     * Returns the source view against which the staged copy is verified. If the destination lacks capacity, the
+     * Returns the source view against which the copy is verified. If the destination lacks capacity, the
      * digest is replaced by one that never matches, which aborts the migration. Capacity is checked now because every
      * replica must accept the rows once the metadata group commits.
      */
@@ -455,11 +445,7 @@ public final class MigrationDriver implements PeriodicTask {
             MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, boolean isRetry) {
         SourceView view = source.views().source();
         HostedGroup destinationGroup = destination.localGroup();
-        // In place, the chunks in flight have a reservation.
-        long unreservedRows = destination.views().destination().inPlace().isImporting()
-                ? 0
-                : view.sealedDigest().rows();
-        if (destinationGroup == null || hasCapacity(destinationGroup.data(), unreservedRows)) {
+        if (destinationGroup == null || hasCapacity(destinationGroup.data())) {
             return view;
         }
         if (!isRetry) {
@@ -475,18 +461,14 @@ public final class MigrationDriver implements PeriodicTask {
 
     private static boolean isOutOfCapacity(ShardObservation destination) {
         HostedGroup group = destination.localGroup();
-        return destination.isLocalLeader() && group != null && !hasCapacity(group.data(), 0);
+        return destination.isLocalLeader() && group != null && !hasCapacity(group.data());
     }
 
-    /**
-     * Returns whether every collection can hold its incoming rows, besides the writes in flight.
-     *
-     * @param shardRows row count of the sealed shard, whose last chunks may not have been applied yet
-     */
-    private static boolean hasCapacity(DataStateMachine destination, long shardRows) {
+    /** Returns whether every collection can hold its incoming rows, besides the writes in flight. */
+    private static boolean hasCapacity(DataStateMachine destination) {
         OwnedShards shards = destination.shards();
         for (Collection collection : destination.catalog().all()) {
-            long points = shards.incomingRows(collection) + Math.min(shardRows, MAX_UNAPPLIED_ROWS);
+            long points = shards.incomingRows(collection);
             CollectionStore store = collection.store();
             long pendingBytes = destination.pendingWrites().bytes();
             long bytes = shards.incomingBytes() + pendingBytes;
@@ -507,7 +489,7 @@ public final class MigrationDriver implements PeriodicTask {
                 && group.appliedIndex().getAsLong() >= group.status().readyIndex();
     }
 
-    /** A new group starts at the first feature version, at which it would stage the shard. */
+    /** A new group starts at the baseline feature version, and must catch up before it receives a shard. */
     private boolean hasCurrentFeatures(int groupId) {
         HostedGroup group = groups.get(groupId);
         return group != null
@@ -537,7 +519,7 @@ public final class MigrationDriver implements PeriodicTask {
         }
         int groupId = peers.destinationOf(message, offset);
         HostedGroup group = groupId < 0 ? null : groups.get(groupId);
-        if (group == null || !isReadyLeader(group) || !hasCapacity(group.data(), 0)) {
+        if (group == null || !isReadyLeader(group) || !hasCapacity(group.data())) {
             // The sender restarts the round, unless the next poll rejects the copy.
             return true;
         }

@@ -12,10 +12,8 @@ import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.DamagedPoints;
 import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.VectorsException;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Int2ObjectHashMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +50,7 @@ final class ShardCopier {
         private final CopyRoundSender sender;
         private final int toNode;
         private final long stallTimeoutNs;
-        private final @Nullable ExportDigest digest;
+        private final ExportDigest digest;
         private final long startNs;
         /** The source's catalog revision after the next chunk was read. */
         private long chunkRevision = NOT_OFFERED;
@@ -61,7 +59,7 @@ final class ShardCopier {
         private long lastProgressNs;
         private boolean isBlockedByDamage;
 
-        Round(CopyRoundSender sender, @Nullable ExportDigest digest, int toNode, long stallTimeoutNs, long nowNs) {
+        Round(CopyRoundSender sender, ExportDigest digest, int toNode, long stallTimeoutNs, long nowNs) {
             this.digest = digest;
             this.startNs = nowNs;
             this.sender = sender;
@@ -89,7 +87,7 @@ final class ShardCopier {
     /**
      * Sends at most one chunk of the round that the destination expects.
      *
-     * @param digest the source's digest if the destination imports in place, or null
+     * @param digest the source's digest of the shard
      * @param observed the shard's state in the destination group
      * @param toNode the destination's leader
      * @return the amount of work done
@@ -97,16 +95,13 @@ final class ShardCopier {
     int send(
             MigrationTable.Entry entry,
             HostedGroup source,
-            @Nullable ExportDigest digest,
+            ExportDigest digest,
             ShardObservation observed,
             int toNode,
             long nowNs) {
         ShardViews destination = observed.views();
         Round round = rounds.get(entry.shard());
-        if (round == null
-                || round.toNode != toNode
-                || !Objects.equals(round.digest, digest)
-                || isObsolete(round, destination)) {
+        if (round == null || round.toNode != toNode || !round.digest.equals(digest) || isObsolete(round, destination)) {
             round = startRound(entry, source, digest, destination, toNode, STALL_TIMEOUT_NS, nowNs);
         } else if (isStalled(round, destination, nowNs)) {
             long stallTimeoutNs = Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS);
@@ -160,12 +155,12 @@ final class ShardCopier {
         }
     }
 
-    /** In place, the destination must know the collections and columns of a chunk before it applies the chunk. */
+    /** The destination must know the collections and columns of a chunk before it applies the chunk. */
     private static boolean hasCatalogFor(Round round, HostedGroup source, ShardObservation destination) {
         if (round.chunkRevision == NOT_OFFERED) {
             round.chunkRevision = source.state().catalogRevision();
         }
-        return round.digest == null || destination.catalogRevision() >= round.chunkRevision;
+        return destination.catalogRevision() >= round.chunkRevision;
     }
 
     /** Returns whether this node has proposed the last chunk of the round that ends at the seal. */
@@ -204,7 +199,7 @@ final class ShardCopier {
     private Round startRound(
             MigrationTable.Entry entry,
             HostedGroup source,
-            @Nullable ExportDigest digest,
+            ExportDigest digest,
             ShardViews destination,
             int toNode,
             long stallTimeoutNs,

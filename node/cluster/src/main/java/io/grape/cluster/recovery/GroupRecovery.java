@@ -106,7 +106,7 @@ final class GroupRecovery implements AutoCloseable {
                 && history.isCompleteAfter(0)
                 && (checkpoint == null || images.values().stream().anyMatch(image -> countLosses(image) > 0));
         if (!usesWholeLog) {
-            // Migration commands cannot be applied to staged rows that are damaged.
+            // Migration commands cannot be applied if the spilled changes of an export are damaged.
             boolean isStagingDamaged = images.entrySet().stream()
                     .anyMatch(store -> StagingStores.isStaging(store.getKey()) && countLosses(store.getValue()) > 0);
             if (checkpoint == null || isStagingDamaged || !history.isCompleteAfter(checkpoint.index())) {

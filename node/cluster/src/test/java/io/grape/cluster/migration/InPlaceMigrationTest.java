@@ -42,7 +42,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Only the destination has activated feature version 3, which is what decides how a shard moves. */
 class InPlaceMigrationTest extends MigrationDriverTest {
     private static final Set<String> ROW_METHODS =
             Set.of("put", "setPayload", "delete", "read", "find", "isLive", "idLow");
@@ -54,8 +53,7 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     private long unindexedRows;
 
     @BeforeEach
-    void activate() {
-        activateInPlace(2);
+    void countRowAccesses() {
         storeDecorator = store -> counting(CollectionStore.class, store);
     }
 
@@ -146,7 +144,6 @@ class InPlaceMigrationTest extends MigrationDriverTest {
         start(500);
         long small = accessesOfCutover(1, 2);
         write(2, 20_000, 100);
-        activateInPlace(1);
         moveTo(1);
         runUntil(() -> migration().isFinished());
         Column column = store(1).writerView().columns().getFirst();

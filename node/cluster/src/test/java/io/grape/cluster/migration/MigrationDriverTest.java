@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
-import io.grape.codecs.FeatureVersion;
-import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupMigrationAction;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.VectorSpec;
@@ -58,8 +55,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. Those in
- * this class hold for both staged migrations and migrations in place.
+ * Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. This class
+ * tests the driver's protocol, and its subclass how the rows are stored.
  */
 abstract class MigrationDriverTest {
     static final int COMMITS = 1_000;
@@ -81,7 +78,6 @@ abstract class MigrationDriverTest {
     UnaryOperator<CollectionStore> storeDecorator = store -> store;
     Runnable onAppliedIndexRead = () -> {};
     private IntFunction<StoreFactory> stores = groupId -> (_, _) -> new EmptyStore();
-    Runnable betweenSlices = () -> {};
     private long nowNs = 1;
     private int pollsPerCommit = 1;
 
@@ -93,15 +89,6 @@ abstract class MigrationDriverTest {
                 MigrationLimits.DEFAULT,
                 MigrationMeter.unlimited(),
                 MigrationPeers.NO_PEERS);
-    }
-
-    void activateInPlace(int groupId) {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        var command = new ActivateFeatureVersionEncoder()
-                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .featureVersion(FeatureVersion.RELEASE_0_3);
-        propose(groupId, buffer, command.limit());
-        commit();
     }
 
     OwnedShards shards(int groupId) {
@@ -164,10 +151,6 @@ abstract class MigrationDriverTest {
                             proposal.command(),
                             0,
                             proposal.command().capacity());
-            while (machines.get(proposal.groupId()).isApplying()) {
-                betweenSlices.run();
-                machines.get(proposal.groupId()).resume();
-            }
         }
     }
 

@@ -22,11 +22,11 @@ class JoinRequestHandlerTest {
     void oldNodeCannotJoinWhileAnActivationMayBeInTheLog() {
         var cluster = new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(0))));
         Proposer log = (_, command, length) -> cluster.apply(RegisterNodeEncoder.TEMPLATE_ID, 1, command, 0, length);
-        new PlacementCommands(log).register(NodeSpec.of(0), FeatureVersion.LATEST, "");
+        new PlacementCommands(log).register(NodeSpec.of(0), FeatureVersion.LATEST + 1, "");
         var join = new JoinClusterEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
                 .weight(1)
-                .featureVersion(FeatureVersion.INITIAL)
+                .featureVersion(FeatureVersion.LATEST)
                 .endpoint("localhost:1")
                 .zone("");
         RequestView request = new RequestView();
@@ -34,6 +34,6 @@ class JoinRequestHandlerTest {
 
         // A rejection is returned instead of sent.
         var handler = new JoinRequestHandler(cluster, List::of, (_, _) -> "", log, null);
-        assertThat(handler.handle(request, FeatureVersion.INITIAL, 0)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(handler.handle(request, FeatureVersion.LATEST, 0)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
     }
 }

@@ -53,7 +53,7 @@ public final class SchemaRequests {
         ObjectNode params = SchemaCodec.encodeIndex(index);
         JsonNode type = params.path("type");
         // Qdrant's clients reject unknown members here.
-        params.remove(List.of(SchemaCodec.ANALYSIS_VERSION, PayloadIndex.EXPLICIT_DEFAULTS));
+        params.remove(PayloadIndex.EXPLICIT_DEFAULTS);
         defaults.forEachEntry((name, value) -> {
             if (value.equals(params.path(name))) {
                 params.remove(name);

@@ -1,7 +1,6 @@
 package io.grape.gateway.grpc;
 
 import io.grape.client.GrapeClient;
-import io.grape.codecs.FeatureVersion;
 import io.grape.gateway.TestCluster;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Wait;
@@ -18,7 +17,6 @@ class CompactRequestsTest {
                 TextClient grpc = new TextClient(cluster.gateway(0))) {
             try (GrapeClient client =
                     GrapeClient.connect(cluster.node(0).clientConfig().build())) {
-                Wait.until("the activation", () -> client.status().activeFeatureVersion() == FeatureVersion.LATEST);
                 client.createCollection("c", 1, Metric.DOT);
             }
             cluster.send(

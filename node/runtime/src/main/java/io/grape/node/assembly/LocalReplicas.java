@@ -3,7 +3,6 @@ package io.grape.node.assembly;
 import com.lmax.disruptor.Sequence;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
-import io.grape.codecs.FeatureVersion;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
@@ -168,7 +167,6 @@ public final class LocalReplicas {
                 stored.trace());
         GroupSlot slot = tables.get(layout.pipelineOf(groupId))
                 .add(journalOf(groupId), raft, new Sequence(stored.snapshots().index()));
-        slot.allowFollowerReads(() -> stored.state().featureVersion() >= FeatureVersion.RELEASE_0_3);
         long minReadIndex = groups == null ? 0 : log.repairThrough();
         var replica = new Replica(
                 new HostedGroup(groupId, stored.state(), slot::appliedIndex, slot.status(), digests, minReadIndex),

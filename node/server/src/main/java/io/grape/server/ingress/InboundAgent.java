@@ -27,6 +27,8 @@ import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Polls the node's subscriptions, validates frames and copies them into the pipelines' rings. Also drives
@@ -38,6 +40,9 @@ import org.agrona.concurrent.NanoClock;
  * <p>Runs on the ingress thread, which also runs the metadata group's pipeline.
  */
 public final class InboundAgent implements Agent {
+    private static final Logger LOG = LoggerFactory.getLogger(InboundAgent.class);
+    private static final int DROPS_PER_LOG_ENTRY = 1000;
+
     /** Maximum fragments per duty cycle. Over a network, one vector may span several fragments. */
     private static final int RAFT_FRAGMENT_LIMIT = 512;
 
@@ -61,6 +66,7 @@ public final class InboundAgent implements Agent {
     private ObjIntConsumer<DirectBuffer> healthReports = (frame, offset) -> {};
     private ObjIntConsumer<DirectBuffer> indexReports = (frame, offset) -> {};
     private long nowNs;
+    private long olderPeerFrames;
     private volatile long malformedFrames;
     private volatile long ringFullCount;
     private final AtomicLong peerMessages = new AtomicLong();
@@ -122,6 +128,9 @@ public final class InboundAgent implements Agent {
     private boolean onRaft(DirectBuffer message, int offset, int length, int aeronSessionId) {
         if (FrameValidator.validate(message, offset, length) != ErrorCode.OK || length > rings.maxLength()) {
             malformedFrames++;
+            if (FrameValidator.isFromOlderRelease(message, offset, length)) {
+                onOlderPeer(header.wrap(message, offset).version());
+            }
             return true;
         }
         peers.onFrame(message, offset, nowNs);
@@ -157,6 +166,16 @@ public final class InboundAgent implements Agent {
             ringFullCount++;
         }
         return accepted;
+    }
+
+    private void onOlderPeer(int schemaVersion) {
+        if (olderPeerFrames++ % DROPS_PER_LOG_ENTRY == 0) {
+            LOG.error(
+                    "Dropping messages from a node of a release before 0.4.0: schemaVersion={} dropped={}. The releases cannot"
+                            + " share a cluster; move the data with 'grape backup create' and 'grape backup restore'",
+                    schemaVersion,
+                    olderPeerFrames);
+        }
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.grape.server.ingress;
 
-import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
@@ -10,6 +9,7 @@ import io.grape.codecs.sbe.ExpirePointsDecoder;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NamedUpsertDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -193,7 +193,6 @@ public final class LogChangeReader implements ChangeReader {
                         continue;
                     }
                     page.frames.setMemory(page.bytes + IDENTITY_OFFSET, IDENTITY_LENGTH, (byte) 0);
-                    presentAsPlain();
                     putVersions(index);
                 }
                 page.add(index, length, effects.migratedShards(index));
@@ -211,8 +210,8 @@ public final class LogChangeReader implements ChangeReader {
     }
 
     /**
-     * Replaces the {@code ExpirePoints} entry that was just copied with a delete of exactly the points that it removed,
-     * which consumers of any release can decode. Returns the new length.
+     * Replaces the {@code ExpirePoints} entry that was just copied with a delete of exactly the points that it removed.
+     * Returns the new length.
      */
     private int presentExpiryAsUpdate(long index) {
         ExpiryBatch batch = ExpiryBatch.decode(page.frames, page.bytes).without(effects.skippedByExpiry(index));
@@ -234,25 +233,18 @@ public final class LogChangeReader implements ChangeReader {
         return update.limit() - page.bytes;
     }
 
-    /** Gives a named write that was just copied its plain template, which consumers of release 0.2.0 can decode. */
-    private void presentAsPlain() {
-        Operation operation =
-                Operation.of(page.frameHeader.wrap(page.frames, page.bytes).templateId());
-        if (operation != null) {
-            page.header
-                    .wrap(page.frames, page.bytes)
-                    .templateId(operation.plain().templateId());
-        }
-    }
-
     /** If the frame just copied is an upsert, replaces each expected version with the version that was assigned. */
     private void putVersions(long index) {
         MessageHeaderDecoder header = page.frameHeader.wrap(page.frames, page.bytes);
-        if (header.templateId() != UpsertDecoder.TEMPLATE_ID
-                || header.version() < UpsertDecoder.PointsDecoder.expectedVersionSinceVersion()) {
+        if (header.templateId() != UpsertDecoder.TEMPLATE_ID && header.templateId() != NamedUpsertDecoder.TEMPLATE_ID) {
             return;
         }
-        UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(page.frames, page.bytes, header);
+        UpsertDecoder upsert = new UpsertDecoder()
+                .wrap(
+                        page.frames,
+                        page.bytes + MessageHeaderDecoder.ENCODED_LENGTH,
+                        header.blockLength(),
+                        header.version());
         for (UpsertDecoder.PointsDecoder point : upsert.points()) {
             int start = upsert.limit() - point.actingBlockLength();
             page.frames.putLong(

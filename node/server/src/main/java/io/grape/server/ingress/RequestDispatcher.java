@@ -218,6 +218,13 @@ final class RequestDispatcher {
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + 2 * Long.BYTES) {
             return;
         }
+        if (FrameValidator.isFromOlderRelease(message, offset, length)
+                && header.wrap(message, offset).templateId() == SessionConnectDecoder.TEMPLATE_ID) {
+            // In every release, a SessionConnect starts with these two fields.
+            connect.wrapAndApplyHeader(message, offset, header);
+            sessions.onOlderClient(connect.clientId(), connect.correlationId(), nowNs);
+            return;
+        }
         long sessionId = message.getLong(bodyOffset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         long correlationId = message.getLong(bodyOffset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         String text = ErrorMessages.invalidFrame(code, header.wrap(message, offset), length, maxLength);

@@ -2,6 +2,7 @@ package io.grape.server.session;
 
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.platform.HotPath;
@@ -30,6 +31,7 @@ final class Session {
     private @Nullable Callers callers;
     private boolean established;
     private long deadlineNs;
+    private ErrorCode rejection = ErrorCode.OK;
 
     /** @param principal the authenticated client, or null if the session exists only to deliver a rejection */
     Session(
@@ -77,6 +79,15 @@ final class Session {
         Session caller = new Session(callerId, clientId, connectCorrelationId, egress, principal, auditLog, 0);
         caller.wireId = id;
         return caller;
+    }
+
+    /** Returns why the connection attempt was rejected, or {@code OK}. */
+    ErrorCode rejection() {
+        return rejection;
+    }
+
+    void rejection(ErrorCode code) {
+        rejection = code;
     }
 
     long clientId() {

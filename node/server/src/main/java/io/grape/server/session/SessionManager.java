@@ -116,16 +116,8 @@ public final class SessionManager implements AutoCloseable {
     public void onConnect(SessionConnectDecoder connect, long nowNs) {
         long correlationId = connect.correlationId();
         long clientId = connect.clientId();
-        for (Session session : sessions) {
-            if (session.clientId() == clientId
-                    && session.connectCorrelationId() == correlationId
-                    && session.egress().isRequestSource()) {
-                // Retransmissions must not extend the deadline of a session that never connected.
-                if (session.isEstablished()) {
-                    session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
-                }
-                return;
-            }
+        if (onRetransmission(clientId, correlationId, nowNs)) {
+            return;
         }
         boolean isFull = sessions.size() >= limits.maxSessions();
         if (isFull && oldestSessionOf(clientId) == null) {
@@ -138,11 +130,13 @@ public final class SessionManager implements AutoCloseable {
             rejectAtSessionLimit(clientId);
             return;
         }
-        if (principal == null && !recordAuthFailure(nowNs)) {
+        if (principal == null) {
+            auditAuthFailure("CONNECT", "");
+            reject(clientId, correlationId, ErrorCode.AUTHENTICATION_FAILED, nowNs);
             return;
         }
-        ClientEgress egress = transport.openEgress(principal != null);
-        boolean isShared = principal != null && connect.isShared() == BooleanType.TRUE;
+        ClientEgress egress = transport.openEgress(true);
+        boolean isShared = connect.isShared() == BooleanType.TRUE;
         Session session = new Session(
                 newId(isShared),
                 clientId,
@@ -155,6 +149,29 @@ public final class SessionManager implements AutoCloseable {
             session.share(policy.authenticator());
         }
         sessions.add(session);
+    }
+
+    /** Rejects the connection attempt of a client whose schema version is too old. */
+    public void onOlderClient(long clientId, long correlationId, long nowNs) {
+        if (!onRetransmission(clientId, correlationId, nowNs) && sessions.size() < limits.maxSessions()) {
+            reject(clientId, correlationId, ErrorCode.UNSUPPORTED_VERSION, nowNs);
+        }
+    }
+
+    /** Handles a connection attempt that already has a session. Returns false if the attempt is new. */
+    private boolean onRetransmission(long clientId, long correlationId, long nowNs) {
+        for (Session session : sessions) {
+            if (session.clientId() == clientId
+                    && session.connectCorrelationId() == correlationId
+                    && session.egress().isRequestSource()) {
+                // Retransmissions must not extend the deadline of a session that never connected.
+                if (session.isEstablished()) {
+                    session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
+                }
+                return true;
+            }
+        }
+        return false;
     }
 
     private @Nullable Session oldestSessionOf(long clientId) {
@@ -248,14 +265,25 @@ public final class SessionManager implements AutoCloseable {
         registry.auditLog().record(Principal.UNKNOWN, action, target, ErrorCode.AUTHENTICATION_FAILED);
     }
 
-    /** Counts a failed connection attempt and returns whether the rate limit allows a response. */
-    private boolean recordAuthFailure(long nowNs) {
-        auditAuthFailure("CONNECT", "");
+    /** Adds a session that only delivers a rejection, if the rate limit allows a response. */
+    private void reject(long clientId, long correlationId, ErrorCode code, long nowNs) {
         if (failuresInWindow == 0 || nowNs - failureWindowStartNs >= SECOND_NS) {
             failureWindowStartNs = nowNs;
             failuresInWindow = 0;
         }
-        return failuresInWindow++ < policy.failuresPerSecond();
+        if (failuresInWindow++ < policy.failuresPerSecond()) {
+            ClientEgress egress = transport.openEgress(false);
+            Session session = new Session(
+                    newId(false),
+                    clientId,
+                    correlationId,
+                    egress,
+                    null,
+                    registry.auditLog(),
+                    nowNs + CONNECT_TIMEOUT_NS);
+            session.rejection(code);
+            sessions.add(session);
+        }
     }
 
     /** Returns whether a session is open and authorized to send the given request type. */
@@ -381,7 +409,7 @@ public final class SessionManager implements AutoCloseable {
 
     private boolean sendEvent(Session session, HostedGroup group, SessionStatus sessionStatus, long correlationId) {
         boolean isRejected = sessionStatus == SessionStatus.REJECTED;
-        ErrorCode code = isRejected ? ErrorCode.AUTHENTICATION_FAILED : ErrorCode.OK;
+        ErrorCode code = session.rejection();
         // Do not reveal the member list or Raft state to unauthenticated clients.
         List<MemberConfig> visibleMembers = isRejected ? List.of() : members.get();
         GroupStatus status = group.status();

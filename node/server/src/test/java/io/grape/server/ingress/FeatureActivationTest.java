@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FaultException;
+import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -22,54 +23,59 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class FeatureActivationTest {
+    private static final int OLD = FeatureVersion.BASELINE;
+    private static final int NEW = OLD + 1;
+
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MetadataStateMachine state = newMetadata();
     private long index;
 
     private static MetadataStateMachine newMetadata() {
-        return new MetadataStateMachine(
+        var metadata = new MetadataStateMachine(
                 new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)))),
                 new ReplyPublisher(new SessionRegistry(), 0),
                 new StateLimits(10, 10));
+        metadata.setSupportedFeatureVersion(NEW);
+        return metadata;
     }
 
     @Test
     void activationIsCheckedAgainstTheMembersWhenItIsApplied() {
-        report(0, 2, "");
-        assertThat(activate(2)).as("node 1 has not reported").isOne();
-        report(1, 2, "");
-        report(2, 1, "localhost:1");
-        assertThat(activate(2)).as("an older node has joined").isOne();
+        report(0, NEW, "");
+        assertThat(activate(NEW)).as("node 1 has not reported").isEqualTo(OLD);
+        report(1, NEW, "");
+        report(2, OLD, "localhost:1");
+        assertThat(activate(NEW)).as("an older node has joined").isEqualTo(OLD);
         state.cluster().changeNode(2, "", true);
-        assertThat(activate(2)).isEqualTo(2);
-        assertThat(activate(1)).isEqualTo(2);
+        assertThat(activate(NEW)).isEqualTo(NEW);
+        assertThat(activate(OLD)).isEqualTo(NEW);
     }
 
     @Test
     void snapshotCarriesTheVersionAndAnOlderReplicaRefusesIt() {
-        report(0, 2, "");
-        report(1, 2, "");
-        activate(2);
+        report(0, NEW, "");
+        report(1, NEW, "");
+        activate(NEW);
         MetadataStateMachine copy = newMetadata();
         copy.load(index, state.save(), Map.of());
-        assertThat(copy.featureVersion()).isEqualTo(2);
-        assertThat(copy.cluster().maxFeatureVersion()).isEqualTo(2);
+        assertThat(copy.featureVersion()).isEqualTo(NEW);
+        assertThat(copy.cluster().maxFeatureVersion()).isEqualTo(NEW);
 
         MetadataStateMachine older = newMetadata();
-        older.setSupportedFeatureVersion(1);
+        older.setSupportedFeatureVersion(OLD);
         assertThatThrownBy(() -> older.load(index, state.save(), Map.of()))
-                .hasMessageContaining("supports only up to 1");
+                .hasMessageContaining("supports only up to " + OLD);
     }
 
     @Test
     void olderReplicaStopsAtTheActivation() {
-        state.setSupportedFeatureVersion(1);
-        report(0, 2, "");
-        report(1, 2, "");
-        assertThatThrownBy(() -> activate(2))
+        state.setSupportedFeatureVersion(OLD);
+        report(0, NEW, "");
+        report(1, NEW, "");
+        assertThatThrownBy(() -> activate(NEW))
                 .isInstanceOf(FaultException.class)
-                .hasMessageContaining("supports only up to 1");
+                .hasMessageContaining("supports only up to " + OLD);
     }
 
     @Test

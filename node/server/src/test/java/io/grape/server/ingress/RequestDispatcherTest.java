@@ -8,6 +8,7 @@ import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.codecs.FeatureVersion;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -18,6 +19,7 @@ import io.grape.codecs.sbe.FragmentEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.RegisterNodeEncoder;
 import io.grape.codecs.sbe.SessionCloseEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
 import io.grape.codecs.sbe.SessionCredentialsEncoder;
@@ -50,6 +52,7 @@ import io.grape.transport.NodeStreams;
 import io.grape.transport.SendOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -140,9 +143,11 @@ class RequestDispatcherTest {
                         .wrapAndApplyHeader(buffer, offset, decoder)
                         .code());
             } else if (decoder.templateId() == SessionEventDecoder.TEMPLATE_ID) {
-                openedSessionId = new SessionEventDecoder()
-                        .wrapAndApplyHeader(buffer, offset, decoder)
-                        .sessionId();
+                var event = new SessionEventDecoder().wrapAndApplyHeader(buffer, offset, decoder);
+                openedSessionId = event.sessionId();
+                if (event.code() != ErrorCode.OK) {
+                    errors.add(event.code());
+                }
             }
             return SendOutcome.SENT;
         }
@@ -225,6 +230,53 @@ class RequestDispatcherTest {
         sendFirstFragment(SESSION, MessageLimits.MAX_REQUEST_BYTES + 1);
         sendFirstFragment(SESSION, 1);
         assertThat(errors).containsExactly(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.MALFORMED_MESSAGE);
+    }
+
+    @Test
+    void clientOfAnOlderReleaseIsToldThatItsVersionIsUnsupported() {
+        int length = new SessionConnectEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .putCredentials(new byte[0], 0, 0)
+                .limit();
+        header.version(FrameValidator.MIN_VERSION - 1);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            dispatcher.onInvalidFrame(frame, 0, length, length, FrameValidator.validate(frame, 0, length), 0);
+        }
+        sessions.doWork(0);
+
+        assertThat(errors).containsExactly(ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(registry.isOpen(openedSessionId)).isFalse();
+    }
+
+    /** No operation needs more than the baseline yet, so the group is given a synthetic version below it. */
+    @Test
+    void operationWaitsForItsFeatureVersionOrIsRejectedIfAMemberLacksIt() {
+        int lower = FeatureVersion.BASELINE - 1;
+        int featureVersionOffset = 16;
+        byte[] saved = state.save();
+        new UnsafeBuffer(saved).putInt(featureVersionOffset, lower);
+        state.load(1, saved, Map.of());
+        connect(1);
+        Runnable request = () -> dispatch(new StatusEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(SESSION)
+                .groupId(HostedGroups.METADATA)
+                .encodedLength());
+
+        request.run();
+        int length = new RegisterNodeEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .nodeId(0)
+                .weight(1)
+                .featureVersion(lower)
+                .endpoint("")
+                .zone("")
+                .limit();
+        state.cluster().apply(RegisterNodeEncoder.TEMPLATE_ID, 2, frame, 0, length);
+        request.run();
+
+        assertThat(errors).containsExactly(ErrorCode.BACK_PRESSURE, ErrorCode.UNSUPPORTED_VERSION);
     }
 
     @Test

@@ -2,10 +2,8 @@ package io.grape.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
-import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -55,9 +53,6 @@ class ExpiryChangeFeedTest {
         try (Journal journal = Journal.open(config);
                 var replica = new StateMachineFixture(directory, 4)) {
             var buffer = new ExpandableArrayBuffer();
-            var activate = new ActivateFeatureVersionEncoder().wrapAndApplyHeader(buffer, 0, header);
-            activate.featureVersion(FeatureVersion.RELEASE_0_3);
-            commit(journal, replica, buffer, activate.limit());
             CollectionSchema schema = CollectionSchema.of(1, Metric.DOT).withExpiry("until");
             Update upsert = Update.upsert(
                     Point.of(1, new float[] {1}, Map.of("until", "1971-01-01")),

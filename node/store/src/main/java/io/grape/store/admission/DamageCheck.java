@@ -42,16 +42,14 @@ final class DamageCheck {
     private final Collection collection;
     private final StoreDamage damage;
     private final StoreView view;
-    private final int featureVersion;
     private final RewriteBudget budget;
     private final Row scratch = new Row();
 
-    private DamageCheck(Collection collection, StoreDamage damage, StoreView view, int featureVersion) {
+    private DamageCheck(Collection collection, StoreDamage damage, StoreView view) {
         this.collection = collection;
         this.damage = damage;
         this.view = view;
-        this.featureVersion = featureVersion;
-        this.budget = new RewriteBudget(featureVersion);
+        this.budget = new RewriteBudget();
     }
 
     /**
@@ -65,8 +63,7 @@ final class DamageCheck {
         }
         MappedStore store = MappedStore.of(collection.store());
         try (StoreView view = store.newView()) {
-            DamageCheck check =
-                    new DamageCheck(collection, store.points().damage(), view.begin(), state.featureVersion());
+            DamageCheck check = new DamageCheck(collection, store.points().damage(), view.begin());
             check.verifyEditedPoints(operations);
             check.tryOnDamagedPoints(operations);
         } catch (DamagedPointException needed) {
@@ -128,7 +125,7 @@ final class DamageCheck {
             return;
         }
         // Operations that do not fit the schema are rejected here with the error that apply would give.
-        CompiledBatch batch = new CompiledBatch(operations, collection.schema(), featureVersion);
+        CompiledBatch batch = new CompiledBatch(operations, collection.schema());
         batch.listedIds().forEach(id -> tryOn(id, batch));
         if (!batch.scans().isEmpty()) {
             List<DamagedPointException> points = collection.store().damagedPoints(MAX_FILTERED_POINTS + 1);

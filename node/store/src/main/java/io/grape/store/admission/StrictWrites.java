@@ -85,7 +85,7 @@ public final class StrictWrites {
         }
         StrictLimits limits = Objects.requireNonNull(collection.strictLimits());
         limits.rules().checkUpdates(operations);
-        checkTexts(operations, limits.rules(), group.state().featureVersion());
+        checkTexts(operations, limits.rules());
         if (operations.stream().anyMatch(operation -> !Updates.points(operation).isEmpty())) {
             checkAllQuotas(collection, limits.rules().mode());
         } else if (operations.stream().anyMatch(StrictWrites::addsPayload)) {
@@ -137,12 +137,12 @@ public final class StrictWrites {
     }
 
     /** Only nodes can tell how many indices a text has. */
-    private static void checkTexts(List<Update> operations, StrictRules rules, int featureVersion) {
+    private static void checkTexts(List<Update> operations, StrictRules rules) {
         operations.stream()
                 .flatMap(operation -> Updates.points(operation).stream())
                 .forEach(point -> point.vectors().forEach((name, vector) -> {
                     if (vector instanceof Vector.Text text && rules.mode().maxIndices(name) != StrictMode.UNLIMITED) {
-                        rules.checkVector(name, Bm25Embedder.document(text, featureVersion));
+                        rules.checkVector(name, Bm25Embedder.document(text));
                     }
                 }));
     }

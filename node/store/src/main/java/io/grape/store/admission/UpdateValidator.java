@@ -1,6 +1,5 @@
 package io.grape.store.admission;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -22,7 +21,6 @@ import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.filter.FilterCost;
-import io.grape.store.request.AnalysisVersions;
 import io.grape.store.text.TextAnalyzer;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +68,7 @@ public final class UpdateValidator {
         checkHeap(decodedBytes, shareBytes);
         JsonNode tree = UpdateBatches.parse(frame, body.wrapAdjustment(), body.capacity());
         // The rules must see what apply will see.
-        List<Update> operations = decode(tree, state.featureVersion());
+        List<Update> operations = LogDecoder.updates(tree);
         tree.forEach(operation -> UpdateRequests.checkNothingIgnored(Input.of(operation)));
         checkHeap(decodedBytes + UpdateCost.check(operations), shareBytes);
         checkFilters(operations, collection.schema());
@@ -82,18 +80,6 @@ public final class UpdateValidator {
         DamageCheck.check(operations, collection, state);
         // Vector names and shapes are checked only in apply, so that a retry gets its recorded outcome.
         return operations;
-    }
-
-    private static List<Update> decode(JsonNode tree, int featureVersion) {
-        try {
-            return LogDecoder.updates(tree, featureVersion);
-        } catch (GrapeException invalid) {
-            if (featureVersion < FeatureVersion.LATEST) {
-                // Tells the client to wait or to upgrade, if that is the remedy.
-                AnalysisVersions.checkVectors(LogDecoder.updates(tree, FeatureVersion.LATEST), featureVersion);
-            }
-            throw invalid;
-        }
     }
 
     private static void checkFilters(List<Update> operations, CollectionSchema schema) {

@@ -12,7 +12,6 @@ import io.grape.store.expiry.ExpiryBatch;
 import io.grape.store.migration.GroupRows;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
-import io.grape.store.state.EntryTask;
 import io.grape.store.state.ReplicaStores;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
@@ -63,7 +62,7 @@ public final class DataStateMachine extends StateMachine {
         super(new ReplicaStores(factory, shards::tracksChanges), replies, limits);
         this.shards = shards;
         this.versions = new VersionHistory(shards);
-        shards.bind(new GroupRows(stores(), deduplicator(), this::featureVersion));
+        shards.bind(new GroupRows(stores(), deduplicator()));
     }
 
     /** Sets the tracer to which updates report their cost. Call before the apply thread starts. */
@@ -135,14 +134,11 @@ public final class DataStateMachine extends StateMachine {
                     .thenRun(expiryEntries::incrementAndGet));
             return true;
         }
-        EntryTask work = shards.apply(templateId, index, payload, offset, length);
-        if (work == null) {
+        if (!shards.apply(templateId, index, payload, offset, length)) {
             return false;
         }
-        continueWith(work.thenRun(() -> {
-            effects().recordMigration(index, shards.migratedShards());
-            shards.migratedShards().forEach(shard -> versions.record(shard, index));
-        }));
+        effects().recordMigration(index, shards.migratedShards());
+        shards.migratedShards().forEach(shard -> versions.record(shard, index));
         return true;
     }
 

@@ -37,8 +37,8 @@ final class ExpiryTask implements EntryTask {
         this.collection = collection;
         this.index = index;
         this.state = state;
-        this.isExpired = CompiledFilter.compiler(collection.schema(), state.featureVersion())
-                .apply(ExpiryBatch.expiredAt(field, batch.nowMs()));
+        this.isExpired =
+                CompiledFilter.compiler(collection.schema()).apply(ExpiryBatch.expiredAt(field, batch.nowMs()));
     }
 
     /** Returns the work of an entry, of which there is none if the schema has changed since the leader read it. */

@@ -1,6 +1,5 @@
 package io.grape.store.apply;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -9,7 +8,6 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.model.log.UpdateReader;
-import io.grape.model.schema.Sharding;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.request.Rejections;
@@ -42,10 +40,6 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
-        }
-        // The metadata group has activated the version, and this group is about to follow.
-        if (collection.schema().sharding() == Sharding.BY_KEY && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
-            return ErrorCode.BACK_PRESSURE;
         }
         BitSet shards = readShards(request);
         if (state.shards().throttled().containsAny(shards)) {
@@ -100,8 +94,7 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         decoder.wrapOperations(body);
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(
-                    reader.read(body, state.featureVersion()), collection.schema(), state.featureVersion());
+            batch = new CompiledBatch(reader.read(body), collection.schema());
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;

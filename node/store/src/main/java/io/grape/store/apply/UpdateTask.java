@@ -95,7 +95,7 @@ final class UpdateTask implements EntryTask {
         this.state = state;
         this.outcome = outcome;
         this.trace = trace;
-        budget = new RewriteBudget(state.featureVersion());
+        budget = new RewriteBudget();
         scans = batch.scans().iterator();
         listedIds = batch.listedIds().iterator();
     }
@@ -200,11 +200,9 @@ final class UpdateTask implements EntryTask {
     }
 
     private void start(PointId id, StoreView view, int row) {
-        if (budget.isEnforced() || precedesError(id)) {
-            long version = state.shards().versionOf(collection.id(), id.high(), id.low(), index);
-            draft = new PointDraft(id, collection.schema().sharding(), view, row, version, scratch);
-            steps = batch.steps(draft);
-        }
+        long version = state.shards().versionOf(collection.id(), id.high(), id.low(), index);
+        draft = new PointDraft(id, collection.schema().sharding(), view, row, version, scratch);
+        steps = batch.steps(draft);
     }
 
     /** Replicas may hold their rows in different orders, so they all report the error of the lowest id. */

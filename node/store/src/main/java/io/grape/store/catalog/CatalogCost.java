@@ -1,6 +1,5 @@
 package io.grape.store.catalog;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.TextAnalysis;
@@ -35,8 +34,8 @@ public final class CatalogCost {
     }
 
     /**
-     * Checks the free-form values of all collections after an entry. This happens in apply, since {@link
-     * FeatureVersion#RELEASE_0_3}, because concurrent requests add up. A catalog that is already too large may shrink.
+     * Checks the free-form values of all collections after an entry. This happens in apply, because concurrent requests
+     * add up. A catalog that is already too large may shrink.
      */
     public static void checkValues(Catalog<?> base, CatalogEntry entry) {
         long growth = 0;

@@ -235,8 +235,7 @@ public final class CatalogEditor {
     }
 
     private static boolean satisfies(@Nullable PayloadIndex actual, PayloadIndex requested) {
-        return actual != null
-                && requested.replacing(actual).explicitDefaults(List.of()).equals(actual.explicitDefaults(List.of()));
+        return actual != null && requested.explicitDefaults(List.of()).equals(actual.explicitDefaults(List.of()));
     }
 
     private static String describe(CollectionSchema schema) {

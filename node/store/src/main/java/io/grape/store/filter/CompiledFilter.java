@@ -1,6 +1,5 @@
 package io.grape.store.filter;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
@@ -38,10 +37,9 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A filter that is bound to a schema and tests single points. This class defines the meaning of every condition. The
- * result depends only on the filter, the schema, the point and the feature version. Not thread-safe.
+ * result depends only on the filter, the schema and the point. Not thread-safe.
  *
- * <p>Committed updates contain filters, so a condition may change its meaning only with a new feature version. Where a filter
- * is compiled with an older meaning that can select more points, it must clear {@link #agreesWithIndexes}.
+ * <p>Committed updates contain filters, so a condition may change its meaning only with a new feature version.
  */
 public final class CompiledFilter {
     /** Cost of one condition, in the units of a work meter. */
@@ -55,11 +53,7 @@ public final class CompiledFilter {
     private final CollectionSchema schema;
     private final PayloadReader payloads = new PayloadReader();
     private final Map<TextAnalysis, TextAnalyzer> analyzers;
-    private final int featureVersion;
     private final Predicate<Subject> root;
-    private boolean agreesWithIndexes = true;
-    /** Whether the condition being compiled is inside an odd number of negations. */
-    private boolean isNegated;
     /** The number of equalities that have been factored out of the condition being compiled. */
     private int factoredEqualities;
     /** The meter of the running test. */
@@ -89,9 +83,7 @@ public final class CompiledFilter {
         }
     }
 
-    private CompiledFilter(
-            Filter filter, CollectionSchema schema, int featureVersion, Map<TextAnalysis, TextAnalyzer> analyzers) {
-        this.featureVersion = featureVersion;
+    private CompiledFilter(Filter filter, CollectionSchema schema, Map<TextAnalysis, TextAnalyzer> analyzers) {
         this.analyzers = analyzers;
         this.schema = schema;
         this.root = condition(filter, PathScope.ROOT);
@@ -99,22 +91,13 @@ public final class CompiledFilter {
 
     /** Compiles a filter for a read. It fails only if a text condition has too many tokens. */
     public static CompiledFilter compile(Filter filter, CollectionSchema schema) {
-        return compiler(schema, FeatureVersion.LATEST).apply(filter);
+        return compiler(schema).apply(filter);
     }
 
-    /**
-     * Returns a compiler for filters that one thread uses together. They share text analyzers, whose buffers can be large.
-     *
-     * @param featureVersion the {@link FeatureVersion} at the index of a log entry, or the latest for a read
-     */
-    public static Function<Filter, CompiledFilter> compiler(CollectionSchema schema, int featureVersion) {
+    /** Returns a compiler for filters that one thread uses together. They share text analyzers, whose buffers can be large. */
+    public static Function<Filter, CompiledFilter> compiler(CollectionSchema schema) {
         Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
-        return filter -> new CompiledFilter(filter, schema, featureVersion, analyzers);
-    }
-
-    /** Returns whether every match is also a match in the latest feature version, which the indexes follow. */
-    public boolean agreesWithIndexes() {
-        return agreesWithIndexes;
+        return filter -> new CompiledFilter(filter, schema, analyzers);
     }
 
     /** Returns whether a live row matches. */
@@ -194,12 +177,7 @@ public final class CompiledFilter {
             case Filter.Or or -> anyOf(or.filters(), scope);
             case Filter.AtLeast some when some.count() == 1 -> anyOf(some.filters(), scope);
             case Filter.AtLeast some -> atLeast(some.count(), some.filters(), scope);
-            case Filter.Not not -> {
-                isNegated = !isNegated;
-                Predicate<Subject> inner = condition(not.filter(), scope);
-                isNegated = !isNegated;
-                yield inner.negate();
-            }
+            case Filter.Not not -> condition(not.filter(), scope).negate();
             case Filter.HasId hasId -> {
                 Set<PointId> ids = new HashSet<>(hasId.ids());
                 yield point -> scope.isRoot() && ids.contains(point.id.get());
@@ -299,24 +277,7 @@ public final class CompiledFilter {
     }
 
     private ValueRules rulesFor(Filter.OnField field, PathScope scope) {
-        ValueRules latest = ValueRules.of(schema, scope.resolve(field.path()));
-        if (featureVersion >= FeatureVersion.RELEASE_0_3) {
-            return latest;
-        }
-        // The latest rules only add equal values and datetimes, so most writes keep their indexes during an upgrade.
-        Predicate<Object> isUnchanged = operand -> latest == ValueRules.EXACT && !(operand instanceof Number);
-        agreesWithIndexes &= switch (field) {
-            case Filter.Match match -> !isNegated || isUnchanged.test(match.value());
-            case Filter.MatchAny any -> !isNegated || any.values().stream().allMatch(isUnchanged);
-            case Filter.MatchExcept except ->
-                isNegated || except.values().stream().allMatch(isUnchanged);
-            case Filter.DatetimeRange _ -> !isNegated;
-            case Filter.Range range ->
-                range.bounds().present().stream()
-                        .allMatch(bound -> Math.abs(bound.doubleValue()) < Scalars.EXACT_DOUBLE_LIMIT);
-            default -> true;
-        };
-        return ValueRules.LEGACY;
+        return ValueRules.of(schema, scope.resolve(field.path()));
     }
 
     private Predicate<List<JsonNode>> fieldCondition(Filter.OnField field, PathScope scope) {
@@ -328,7 +289,7 @@ public final class CompiledFilter {
                 anyElement(isOneOf(except.values(), rules).or(JsonNode::isNull).negate());
             case Filter.MatchPrefix prefix -> anyString(stored -> stored.startsWith(prefix.prefix()));
             case Filter.MatchText text -> text(text, scope);
-            case Filter.Range range -> range(range.bounds().map(rules::number), rules);
+            case Filter.Range range -> range(range.bounds().map(Scalars::canonical), rules);
             case Filter.DatetimeRange range -> datetimeRange(range.bounds(), scope, rules);
             case Filter.ValuesCount count -> {
                 LongPredicate accepts = actual -> count.bounds().contains(actual, Long::compare);
@@ -357,16 +318,11 @@ public final class CompiledFilter {
         PayloadIndex index = path == null ? null : schema.indexes().get(path);
         if (index == null || index.type() != IndexType.TEXT) {
             if (text.text().codePoints().allMatch(TextAnalyzer::isWhitespace)) {
-                if (featureVersion >= FeatureVersion.RELEASE_0_3) {
-                    return _ -> false;
-                }
-                agreesWithIndexes = false;
+                return _ -> false;
             }
             return anyString(TextConditions.substring(text));
         }
-        agreesWithIndexes &= featureVersion >= TextAnalyzer.lastChange(index.analysis());
-        TextAnalyzer analyzer =
-                analyzers.computeIfAbsent(index.analysis(), options -> new TextAnalyzer(options, featureVersion));
+        TextAnalyzer analyzer = analyzers.computeIfAbsent(index.analysis(), TextAnalyzer::new);
         Supplier<Predicate<String>> tests = TextConditions.tokens(text, analyzer, cost -> meter.charge(cost));
         return values -> {
             Predicate<String> test = tests.get();
@@ -388,7 +344,7 @@ public final class CompiledFilter {
 
     private Predicate<List<JsonNode>> range(Bounds<Number> bounds, ValueRules rules) {
         Predicate<JsonNode> test = value ->
-                value.isNumber() && bounds.contains(rules.number(value.numberValue()), Scalars::compareNumbers);
+                value.isNumber() && bounds.contains(Scalars.canonical(value.numberValue()), Scalars::compareNumbers);
         return values -> {
             SortedArrays.Sorted sorted = Objects.requireNonNull(sortedArrays).find(values, rules);
             return sorted == null ? scan(values, 1, test) : sorted.hasNumber(bounds);
@@ -403,7 +359,7 @@ public final class CompiledFilter {
                 bounds.lt() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lt()) - 1,
                 bounds.lte() == null ? Long.MAX_VALUE : Datetimes.toMicros(bounds.lte()));
         Predicate<JsonNode> test = value -> {
-            Long micros = rules.micros(value);
+            Long micros = ValueRules.micros(value);
             return micros != null && micros >= minMicros && micros <= maxMicros;
         };
         return values -> {

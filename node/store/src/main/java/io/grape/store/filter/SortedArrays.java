@@ -91,7 +91,7 @@ public final class SortedArrays {
             if (numbers == null) {
                 numbers = array.valueStream()
                         .filter(JsonNode::isNumber)
-                        .map(value -> rules.number(value.numberValue()))
+                        .map(value -> Scalars.canonical(value.numberValue()))
                         .sorted(Scalars::compareNumbers)
                         .toArray(Number[]::new);
             }
@@ -112,7 +112,7 @@ public final class SortedArrays {
         boolean hasDatetime(long minMicros, long maxMicros) {
             if (micros == null) {
                 micros = FieldValues.flatten(List.of(array)).stream()
-                        .map(rules::micros)
+                        .map(ValueRules::micros)
                         .filter(Objects::nonNull)
                         .mapToLong(Long::longValue)
                         .sorted()

@@ -1,6 +1,5 @@
 package io.grape.store.filter;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Datetimes;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
@@ -15,11 +14,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Converts the values of one field to the forms in which they are compared. Thread-safe. */
 public enum ValueRules {
-    /**
-     * For log entries before {@link FeatureVersion#RELEASE_0_3}: a float equals no integer, ranges round to doubles, and fewer
-     * strings are datetimes.
-     */
-    LEGACY,
     /** The rules of {@link Scalars} and {@link Datetimes}. */
     EXACT,
     /** Like {@link #EXACT}, and all spellings of a UUID are equal. */
@@ -27,7 +21,7 @@ public enum ValueRules {
 
     private static final int MIN_UUID_LENGTH = 32;
 
-    /** Returns the rules that reads use for a path from the root of the payload. A null path has no index. */
+    /** Returns the rules for a path from the root of the payload. A null path has no index. */
     public static ValueRules of(CollectionSchema schema, @Nullable PayloadPath path) {
         PayloadIndex index = path == null ? null : schema.indexes().get(path);
         return index != null && index.type() == IndexType.UUID ? UUIDS : EXACT;
@@ -35,9 +29,6 @@ public enum ValueRules {
 
     /** Returns the String, Boolean, Long or BigInteger by which a value is matched and grouped, or null if there is none. */
     public @Nullable Object key(JsonNode value) {
-        if (this == LEGACY && value.isNumber() && !(value.isIntegralNumber() && value.canConvertToLong())) {
-            return null;
-        }
         Object key = Scalars.key(value);
         return key == null ? null : operandKey(key);
     }
@@ -54,18 +45,12 @@ public enum ValueRules {
         return uuid == null ? null : uuid.toString();
     }
 
-    /** Returns a stored number or a bound as an argument for {@link Scalars#compareNumbers}. */
-    Number number(Number number) {
-        return Scalars.canonical(this == LEGACY ? Double.valueOf(number.doubleValue()) : number);
-    }
-
     /** Returns the microseconds since the epoch, or null if the value is not a datetime. */
-    public @Nullable Long micros(JsonNode value) {
+    public static @Nullable Long micros(JsonNode value) {
         if (!value.isString()) {
             return null;
         }
-        String text = value.stringValue();
-        Instant instant = this == LEGACY ? Datetimes.tryParseLegacy(text) : Datetimes.tryParse(text);
+        Instant instant = Datetimes.tryParse(value.stringValue());
         return instant == null ? null : Datetimes.toMicros(instant);
     }
 }

@@ -1,6 +1,5 @@
 package io.grape.store.index;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
 import io.grape.model.Scalars;
@@ -9,7 +8,6 @@ import io.grape.model.schema.IndexType;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.store.filter.FieldValues;
 import io.grape.store.filter.ValueRules;
-import io.grape.store.text.TextAnalyzer;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -34,11 +32,6 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
         List<Integer> lengths =
                 index.analysis().stopwords().stream().map(String::length).toList();
         String definition = index.type() + " " + path + " " + lengths + index.analysis();
-        int tokenVersion = TextAnalyzer.lastChange(index.analysis());
-        if (tokenVersion > FeatureVersion.INITIAL) {
-            // Makes an upgrade rebuild the indexes whose tokens have changed.
-            definition += " " + tokenVersion;
-        }
         ByteBuffer bytes = ByteBuffer.allocate(definition.length() * Character.BYTES);
         bytes.asCharBuffer().put(definition);
         return new IndexedField(
@@ -83,7 +76,7 @@ record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, Str
             case INTEGER -> value.isNumber() ? Scalars.integer(value.numberValue()) : null;
             case FLOAT -> value.isNumber() ? Scalars.canonical(value.numberValue()) : null;
             case BOOL -> value.isBoolean() ? number(value.booleanValue()) : null;
-            case DATETIME -> ValueRules.EXACT.micros(value);
+            case DATETIME -> ValueRules.micros(value);
             case GEO -> GeoPoint.from(value);
         };
     }

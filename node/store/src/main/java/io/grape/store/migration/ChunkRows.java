@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Entry v2, little-endian
  * offset  size  field         meaning
  *      0     4  length        size of the body
- *      4     4  kind          0 row, 1 deleted point, 2 sealed state, 3 digest (only in place)
+ *      4     4  kind          0 row, 1 deleted point, 2 sealed state, 3 digest
  *      8     4  collectionId  0 for the sealed state and the digest
  *     12     *  body          an encoded Row, without values for a deleted point; a SealedState; or a ShardDigest
  * </pre>

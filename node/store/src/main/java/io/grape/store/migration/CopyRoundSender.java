@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * changed after the round's start index. The round that ends at the seal also sends the {@link SealedState}. The
  * last chunk carries an end flag.
  *
- * <p>In place, a round ends only when the {@link ExportDigest} has caught up, so that the final round, which sends it, does
+ * <p>A round ends only when the {@link ExportDigest} has caught up, so that the final round, which sends it, does
  * not have to wait for its scan.
  *
  * <p>Confined to the proposing thread. Each step visits a bounded number of rows.
@@ -44,7 +44,7 @@ public final class CopyRoundSender implements AutoCloseable {
     private final ShardSource source;
     private final ShardScope scope;
     private final Plan plan;
-    private final @Nullable ExportDigest digest;
+    private final ExportDigest digest;
     private final int chunkBytes;
     private final ChunkRows chunk = new ChunkRows();
     private final Map<Integer, PointReader> readers = new HashMap<>();
@@ -75,11 +75,10 @@ public final class CopyRoundSender implements AutoCloseable {
      * @param source replica to read from
      * @param scope selects the shard's rows
      * @param plan round to send
-     * @param digest digest of the shard if the destination imports in place, or null
+     * @param digest digest of the shard
      * @param chunkBytes size at which a chunk is sent
      */
-    public CopyRoundSender(
-            ShardSource source, ShardScope scope, Plan plan, @Nullable ExportDigest digest, int chunkBytes) {
+    public CopyRoundSender(ShardSource source, ShardScope scope, Plan plan, ExportDigest digest, int chunkBytes) {
         this.digest = digest;
         this.chunkBytes = chunkBytes;
         this.source = source;
@@ -176,14 +175,12 @@ public final class CopyRoundSender implements AutoCloseable {
     }
 
     private boolean tryEndRound() {
-        if (digest != null && !digest.advance()) {
+        if (!digest.advance()) {
             return false;
         }
         byte[] sealedState = plan.isSealed() ? source.sealedState(plan.shard()) : null;
         if (sealedState != null) {
-            if (digest != null) {
-                chunk.putDigest(digest.result());
-            }
+            chunk.putDigest(digest.result());
             chunk.putSealedState(sealedState);
         }
         return true;

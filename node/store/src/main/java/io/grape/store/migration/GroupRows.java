@@ -5,16 +5,14 @@ import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.state.ReplicaStores;
 import io.grape.store.storage.StagingStores;
-import java.util.function.IntSupplier;
 
 /**
  * The parts of a data group's state that move with a shard. Confined to the apply thread.
  *
  * @param stores the points
  * @param deduplicator the client sessions
- * @param featureVersion supplies the group's active feature version
  */
-public record GroupRows(ReplicaStores stores, WriteDeduplicator deduplicator, IntSupplier featureVersion) {
+public record GroupRows(ReplicaStores stores, WriteDeduplicator deduplicator) {
     /** Returns the collections as of the last applied entry. */
     public Catalog<Collection> catalog() {
         return stores.collections();

@@ -81,11 +81,6 @@ public final class ShardDigest {
                 .allMatch(part -> get(part).equals(other.get(part)));
     }
 
-    /** Adds the row count of each collection to {@code counts}. */
-    public void countRows(Map<Integer, Long> counts) {
-        parts.forEach((part, digest) -> counts.merge((int) (part >> Integer.SIZE), digest.rows(), Long::sum));
-    }
-
     /** Serializes the digest deterministically. */
     public void encode(ByteCursor out) {
         out.putInt(parts.size());

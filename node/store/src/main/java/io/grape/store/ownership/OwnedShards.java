@@ -26,9 +26,7 @@ import io.grape.store.digest.ConsistencyCheckListener;
 import io.grape.store.events.StoreEvents;
 import io.grape.store.migration.GroupRows;
 import io.grape.store.migration.SealedState;
-import io.grape.store.migration.ShardDigest;
 import io.grape.store.migration.SpilledChanges;
-import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -242,8 +240,8 @@ public final class OwnedShards {
         return counters;
     }
 
-    /** Starts to apply a committed command. Returns its remaining work, or null if the command is unknown. */
-    public @Nullable EntryTask apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
+    /** Applies a committed command, or returns false if it is unknown. */
+    public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
         migratedShards = Set.of();
         if (templateId == GroupMigrationCommandDecoder.TEMPLATE_ID) {
             Map<Integer, ShardMigrationCommand> commands = ShardMigrationCommand.read(payload, offset, length);
@@ -251,28 +249,30 @@ public final class OwnedShards {
             GroupMigrationAction action = ShardMigrationCommand.action(payload, offset);
             commands.forEach(
                     (shard, command) -> StoreEvents.migrationStep(command.migrationId(), shard, action.name(), index));
-            return start(action, commands, index).thenRun(() -> publish(commands.keySet()));
+            applyCommands(action, commands, index);
+            publish(commands.keySet());
+            return true;
         }
         if (templateId == ImportChunkDecoder.TEMPLATE_ID) {
             chunk.wrapAndApplyHeader(payload, offset, header);
             hash.subtract(Set.of(chunk.shard()));
             onChunk();
             publish(Set.of(chunk.shard()));
-            return EntryTask.DONE;
+            return true;
         }
         if (templateId == PurgeRowsDecoder.TEMPLATE_ID) {
             purgeRows(new PurgeRowsDecoder().wrapAndApplyHeader(payload, offset, header));
-            return EntryTask.DONE;
+            return true;
         }
         if (templateId == DigestMarkDecoder.TEMPLATE_ID) {
             checkListener.onMark(index, rows().catalog(), this::owns);
-            return EntryTask.DONE;
+            return true;
         }
         if (templateId == DigestResultDecoder.TEMPLATE_ID) {
             checkListener.onLeaderResult(new DigestResultDecoder().wrapAndApplyHeader(payload, offset, header));
-            return EntryTask.DONE;
+            return true;
         }
-        return null;
+        return false;
     }
 
     /** Sets the listener that enables consistency checks. Call before the first entry is applied. */
@@ -285,27 +285,22 @@ public final class OwnedShards {
         return migratedShards;
     }
 
-    private EntryTask start(GroupMigrationAction action, Map<Integer, ShardMigrationCommand> commands, long index) {
-        return switch (action) {
+    private void applyCommands(GroupMigrationAction action, Map<Integer, ShardMigrationCommand> commands, long index) {
+        switch (action) {
             case SEAL -> seal(commands, index);
             case OWN -> own(commands, index);
             case DROP -> drop(commands);
-            default ->
-                () -> {
-                    commands.forEach((shard, command) -> applyCommand(action, shard, command, index));
-                    return true;
-                };
-        };
+            default -> commands.forEach((shard, command) -> applyCommand(action, shard, command, index));
+        }
     }
 
     private void applyCommand(GroupMigrationAction action, int shard, ShardMigrationCommand command, long index) {
         long id = command.migrationId();
         switch (action) {
             case IMPORT_BEGIN -> beginImport(shard, id);
-            case EXPORT_BEGIN -> shards.beginExport(shard, id);
-            case EXPORT_IN_PLACE -> {
+            case EXPORT_BEGIN -> {
                 if (shards.beginExport(shard, id)) {
-                    storage.setInPlace(shard, true);
+                    storage.setMigrating(shard, true);
                 }
             }
             case VERIFY -> shards.verify(shard, id, command.sealedIndex(), command.sealedDigest());
@@ -313,7 +308,7 @@ public final class OwnedShards {
             case OPEN -> shards.open(shard, id, true);
             case PURGE -> {
                 if (shards.purge(shard, id)) {
-                    storage.setInPlace(shard, false);
+                    storage.setMigrating(shard, false);
                 }
             }
             case CLEAN -> abort(shard, id);
@@ -341,8 +336,8 @@ public final class OwnedShards {
         }
         sealedStates.remove(shard);
         if (owns(shard)) {
-            storage.setInPlace(shard, false);
-        } else if (storage.isInPlace(shard)) {
+            storage.setMigrating(shard, false);
+        } else if (storage.isMigrating(shard)) {
             shards.requirePurge(shard);
         }
     }
@@ -369,66 +364,53 @@ public final class OwnedShards {
         return spilled <= allowed;
     }
 
-    private EntryTask seal(Map<Integer, ShardMigrationCommand> commands, long index) {
-        Map<Integer, ShardDigest> digests = new TreeMap<>();
+    private void seal(Map<Integer, ShardMigrationCommand> commands, long index) {
+        Map<Integer, Long> migrationIds = new TreeMap<>();
         commands.forEach((shard, command) -> {
-            // Excludes sealed shards, so that a duplicate command scans no rows.
             boolean isWritable = shards.access(shard) == ShardAccess.OWNED;
             boolean isExporting = shards.source(shard).ownership().exporting() == command.migrationId();
-            if (isWritable && isExporting && (!storage.isInPlace(shard) || isFinalRoundSmall(shard, command))) {
-                digests.put(shard, new ShardDigest());
+            if (isWritable && isExporting && isFinalRoundSmall(shard, command)) {
+                migrationIds.put(shard, command.migrationId());
             }
         });
-        if (digests.isEmpty()) {
-            return EntryTask.DONE;
+        if (migrationIds.isEmpty()) {
+            return;
         }
         SealedState state = SealedState.of(rows());
         byte[] encoded = state.encode();
-        // In place, the digest of the rows stays empty here and travels with the final round instead.
-        Map<Integer, ShardDigest> scanned = new TreeMap<>(digests);
-        scanned.keySet().removeIf(storage::isInPlace);
-        return storage.stagedRows()
-                .digest(rows().catalog(), scanned)
-                .thenRun(() -> digests.forEach((shard, digest) -> {
-                    long migrationId =
-                            Objects.requireNonNull(commands.get(shard)).migrationId();
-                    if (shards.seal(shard, migrationId, index, state.digest(digest))) {
-                        sealedStates.put(shard, encoded);
-                    }
-                }));
-    }
-
-    /** OWN is proposed only after the metadata group has committed the migration. */
-    private EntryTask own(Map<Integer, ShardMigrationCommand> commands, long index) {
-        Map<Integer, Long> migrationIds = new TreeMap<>();
-        commands.forEach((shard, command) -> migrationIds.put(shard, command.migrationId()));
-        migrationIds.entrySet().removeIf(entry -> !shards.mayOwn(entry.getKey(), entry.getValue(), true));
-        return storage.install(migrationIds.keySet(), index).thenRun(() -> {
-            beginChange();
-            migratedShards = shards.takeOwnership(migrationIds, true);
-            migratedShards.forEach(shard -> updateEpoch(shard, commands));
-            endChange();
+        // The digest of the rows is sent with the final round.
+        migrationIds.forEach((shard, migrationId) -> {
+            if (shards.seal(shard, migrationId, index, state.digest())) {
+                sealedStates.put(shard, encoded);
+            }
         });
     }
 
-    /** Releases migrated shards. Their rows are hidden until they are purged, unless the migration is staged. */
-    private EntryTask drop(Map<Integer, ShardMigrationCommand> commands) {
+    /** OWN is proposed only after the metadata group has committed the migration. */
+    private void own(Map<Integer, ShardMigrationCommand> commands, long index) {
+        Map<Integer, Long> migrationIds = new TreeMap<>();
+        commands.forEach((shard, command) -> migrationIds.put(shard, command.migrationId()));
+        storage.setPublishIndex(index);
+        beginChange();
+        migratedShards = shards.takeOwnership(migrationIds, true);
+        migratedShards.forEach(shard -> updateEpoch(shard, commands));
+        endChange();
+    }
+
+    /** Releases migrated shards. Their rows are hidden until they are purged. */
+    private void drop(Map<Integer, ShardMigrationCommand> commands) {
         Map<Integer, ShardMigrationCommand> dropped = new TreeMap<>(commands);
         dropped.entrySet()
                 .removeIf(entry ->
                         !shards.mayDrop(entry.getKey(), entry.getValue().migrationId()));
-        return storage.prepareDrop(dropped.keySet()).thenRun(() -> {
-            beginChange();
-            dropped.forEach((shard, command) -> {
-                shards.drop(shard, command.migrationId(), command.otherGroup());
-                sealedStates.remove(shard);
-                updateEpoch(shard, commands);
-            });
-            // Ownership ends first, so that a lookup cannot mistake a deleted row for an absent point.
-            rows().catalog().all().forEach(collection -> collection.store().publish());
-            migratedShards = Set.copyOf(dropped.keySet());
-            endChange();
+        beginChange();
+        dropped.forEach((shard, command) -> {
+            shards.drop(shard, command.migrationId(), command.otherGroup());
+            sealedStates.remove(shard);
+            updateEpoch(shard, commands);
         });
+        migratedShards = Set.copyOf(dropped.keySet());
+        endChange();
     }
 
     private void updateEpoch(int shard, Map<Integer, ShardMigrationCommand> commands) {
@@ -515,8 +497,8 @@ public final class OwnedShards {
 
     /** Serializes the state deterministically. */
     public byte[] save() {
-        return OwnedShardsCodec.encode(new OwnedShardsCodec.State(
-                epochs, chunksHash, shards.encode(), storage.staged().encode(), sealedStates, storage.encodeInPlace()));
+        return OwnedShardsCodec.encode(
+                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), storage.encode(), sealedStates));
     }
 
     /**
@@ -530,8 +512,7 @@ public final class OwnedShards {
         hasMigrated = Arrays.stream(epochs).anyMatch(epoch -> epoch > ShardTable.FIRST_EPOCH);
         chunksHash = saved.chunksHash();
         shards.decode(new UnsafeBuffer(saved.shards()), 0, saved.shards().length);
-        storage.decodeInPlace(saved.inPlace());
-        storage.staged().decode(new UnsafeBuffer(saved.staged()), 0, saved.staged().length);
+        storage.decode(saved.storage());
         sealedStates.clear();
         sealedStates.putAll(saved.sealedStates());
         publishAll();

@@ -10,54 +10,42 @@ import org.agrona.ExpandableArrayBuffer;
  * Serializes the state of {@link OwnedShards}.
  *
  * <pre>
- * State v3 and v4, little-endian
+ * State v5, little-endian
  * offset  size  field       meaning
- *      0     4  version     3, or 4 if inPlace follows
+ *      0     4  version     5
  *      4     4  shardCount  S, a power of two
  *      8   8*S  epochs      last recorded epoch of each shard
  *      +     8  chunksHash  running hash of all applied chunks
  *      +   4+n  shards      length-prefixed GroupShards
- *      +   4+n  staged      length-prefixed StagedShards
+ *      +   4+n  storage     length-prefixed MigrationStorage
  *      +     *  sealed      int shardCount, then per shard: int shard, length-prefixed SealedState
- *      +   4+n  inPlace     length-prefixed; see MigrationStorage
  * </pre>
  */
 final class OwnedShardsCodec {
-    private static final int VERSION = 3;
-    private static final int IN_PLACE_VERSION = 4;
+    private static final int VERSION = 5;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private OwnedShardsCodec() {}
 
     /** The fields of the serialized state. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record State(
-            long[] epochs,
-            long chunksHash,
-            byte[] shards,
-            byte[] staged,
-            Map<Integer, byte[]> sealedStates,
-            byte[] inPlace) {}
+    record State(long[] epochs, long chunksHash, byte[] shards, byte[] storage, Map<Integer, byte[]> sealedStates) {}
 
     static byte[] encode(State saved) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(
-                1024 + Long.BYTES * saved.epochs().length + saved.shards().length + saved.staged().length);
-        boolean hasInPlace = saved.inPlace().length > 0;
-        int position = putInt(out, 0, hasInPlace ? IN_PLACE_VERSION : VERSION);
+                1024 + Long.BYTES * saved.epochs().length + saved.shards().length + saved.storage().length);
+        int position = putInt(out, 0, VERSION);
         position = putInt(out, position, saved.epochs().length);
         for (long epoch : saved.epochs()) {
             position = putLong(out, position, epoch);
         }
         position = putLong(out, position, saved.chunksHash());
         position = putBytes(out, position, saved.shards());
-        position = putBytes(out, position, saved.staged());
+        position = putBytes(out, position, saved.storage());
         position = putInt(out, position, saved.sealedStates().size());
         for (Map.Entry<Integer, byte[]> shard : new TreeMap<>(saved.sealedStates()).entrySet()) {
             position = putInt(out, position, shard.getKey());
             position = putBytes(out, position, shard.getValue());
-        }
-        if (hasInPlace) {
-            position = putBytes(out, position, saved.inPlace());
         }
         byte[] bytes = new byte[position];
         out.getBytes(0, bytes);
@@ -69,9 +57,9 @@ final class OwnedShardsCodec {
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ORDER);
         int version = in.getInt();
         int shardCount = in.getInt();
-        if ((version != VERSION && version != IN_PLACE_VERSION) || shardCount != expectedShards) {
+        if (version != VERSION || shardCount != expectedShards) {
             throw new IllegalArgumentException("cannot load shard ownership state: found version " + version + " with "
-                    + shardCount + " shards, expected version " + VERSION + " or " + IN_PLACE_VERSION + " with "
+                    + shardCount + " shards, expected version " + VERSION + " with "
                     + expectedShards);
         }
         long[] epochs = new long[shardCount];
@@ -80,12 +68,12 @@ final class OwnedShardsCodec {
         }
         long chunksHash = in.getLong();
         byte[] shards = getBytes(in);
-        byte[] staged = getBytes(in);
+        byte[] storage = getBytes(in);
         Map<Integer, byte[]> sealed = new TreeMap<>();
         for (int shardsLeft = in.getInt(); shardsLeft > 0; shardsLeft--) {
             sealed.put(in.getInt(), getBytes(in));
         }
-        return new State(epochs, chunksHash, shards, staged, sealed, version == VERSION ? new byte[0] : getBytes(in));
+        return new State(epochs, chunksHash, shards, storage, sealed);
     }
 
     private static byte[] getBytes(ByteBuffer in) {

@@ -7,9 +7,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.json.CatalogCodec;
-import io.grape.model.schema.CollectionDefinition;
-import io.grape.model.schema.CollectionSchema;
-import io.grape.model.schema.StrictMode;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.catalog.CollectionDescriptor;
@@ -20,17 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Lists the collections that the caller may access, with the number of points that the group holds for each. */
 final class ListCollectionsHandler implements ReadHandler {
-
-    private static final int SCHEMA_VERSION_OF_0_2 = 4;
-
     private final ResponseSender replies;
 
     ListCollectionsHandler(ResponseSender replies) {
-
         this.replies = replies;
     }
 
@@ -65,9 +57,7 @@ final class ListCollectionsHandler implements ReadHandler {
         CollectionsReplyEncoder.CollectionsEncoder entries = collections.collectionsCount(all.size());
         Map<Integer, List<String>> automatic = new TreeMap<>();
         for (CollectionDescriptor collection : all) {
-            byte[] definition = isMetadata && request.schemaVersion() <= SCHEMA_VERSION_OF_0_2
-                    ? encodeForOldClient(collection.definition(), name.isEmpty())
-                    : collection.encodedDefinition();
+            byte[] definition = collection.encodedDefinition();
             Collection local = stored.byId(collection.id());
             entries.next()
                     .collectionId(collection.id())
@@ -83,18 +73,5 @@ final class ListCollectionsHandler implements ReadHandler {
         collections.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automatic));
         replies.send(request.sessionId(), reply, collections.limit());
         return ErrorCode.OK;
-    }
-
-    /**
-     * A client of release 0.2.0 rejects a whole reply that mentions turbo4 or strict mode. It cannot check requests
-     * against strict mode, so a lookup keeps that setting and fails with an error that names it.
-     */
-    private static byte[] encodeForOldClient(CollectionDefinition definition, boolean isListing) {
-        CollectionSchema schema = definition.schema().withStoredDatatypes();
-        ObjectNode options = schema.options().deepCopy();
-        if (isListing) {
-            options.remove(StrictMode.OPTION);
-        }
-        return CatalogCodec.encodeDefinition(definition.schema(schema.options(options)));
     }
 }

@@ -18,7 +18,6 @@ final class ReadHandlers {
                 .add(Operation.NAMED_GET, get)
                 .add(Operation.SEARCH, search)
                 .add(Operation.NAMED_SEARCH, search)
-                .add(Operation.SEARCH_BATCH, new SearchBatchHandler(context, replies))
                 .add(Operation.QUERY, new QueryHandler(context, replies))
                 .add(Operation.EXPORT_ROWS, export)
                 .add(Operation.EXPORT_PINNED_ROWS, export)

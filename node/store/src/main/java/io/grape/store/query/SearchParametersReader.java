@@ -3,14 +3,12 @@ package io.grape.store.query;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
 import io.grape.vectors.query.SearchParameters;
 
 /**
- * Decodes the options of a {@code Search} or {@code SearchBatch} into a reusable {@link SearchParameters}. Fields
- * that older clients omit take their defaults. Confined to the query thread.
+ * Decodes the options of a {@code Search} into a reusable {@link SearchParameters}. Confined to the query thread.
  */
 final class SearchParametersReader {
 
@@ -26,15 +24,13 @@ final class SearchParametersReader {
     @HotPath
     ErrorCode read(RequestView request, int defaultEf, int ef, BooleanType exact, float scoreLimit) {
         parameters.reset();
-        if (ef != SearchDecoder.efNullValue()) {
-            if (ef < 0 || ef > NodeLimits.MAX_EF) {
-                return invalidEf(request, ef);
-            }
-            if (ef != 0 && exact == BooleanType.TRUE) {
-                return efWithExactSearch(request, ef);
-            }
+        if (ef < 0 || ef > NodeLimits.MAX_EF) {
+            return invalidEf(request, ef);
         }
-        parameters.ef(ef > 0 || exact == BooleanType.TRUE ? Math.max(ef, 0) : defaultEf);
+        if (ef != 0 && exact == BooleanType.TRUE) {
+            return efWithExactSearch(request, ef);
+        }
+        parameters.ef(ef > 0 || exact == BooleanType.TRUE ? ef : defaultEf);
         parameters.exact(exact == BooleanType.TRUE).scoreLimit(scoreLimit);
         return ErrorCode.OK;
     }

@@ -1,7 +1,5 @@
 package io.grape.store.request;
 
-import io.grape.codecs.FeatureVersion;
-import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Sequences;
@@ -107,15 +105,6 @@ public final class Rejections {
                 ErrorCode.NOT_FINITE,
                 subject + " has norm " + norm(squaredNorm) + ", but the maximum is "
                         + norm(VectorValidator.MAX_SQUARED_NORM) + "; scale it down");
-    }
-
-    /** Returns the error for a feature of release 0.3. It is retryable in a new cluster, which is about to activate it. */
-    public static GrapeException inactiveFeature(String subject, int featureVersion) {
-        String text = subject + " requires feature version " + FeatureVersion.RELEASE_0_3 + ", but version "
-                + featureVersion + " is active; ";
-        return featureVersion == FeatureVersion.INITIAL
-                ? new GrapeException(ErrorCode.BACK_PRESSURE, text + "retry once every member has started")
-                : new GrapeException(ErrorCode.UNSUPPORTED_VERSION, text + "upgrade every node");
     }
 
     /** Names a point by id. Its position would mislead, because the client splits batches between groups. */

@@ -28,7 +28,6 @@ public final class UpsertView {
     private int count;
     private int elementsOffset;
     private int elementLength;
-    private boolean hasExpectedVersions;
     private int vectorsOffset;
     private int vectorsLength;
     private int payloadsOffset;
@@ -49,7 +48,6 @@ public final class UpsertView {
         count = points.count();
         elementsOffset = decoder.limit();
         elementLength = points.actingBlockLength();
-        hasExpectedVersions = header.version() >= UpsertDecoder.PointsDecoder.expectedVersionSinceVersion();
         decoder.limit(elementsOffset + count * elementLength);
         vectorsLength = decoder.vectorsLength();
         vectorsOffset = decoder.limit() + UpsertDecoder.vectorsHeaderLength();
@@ -133,11 +131,9 @@ public final class UpsertView {
     /** Returns a point's expected version, which may be {@link #ANY_VERSION} or {@link #ABSENT_VERSION}. */
     @HotPath
     public long expectedVersion(int i) {
-        return hasExpectedVersions
-                ? buffer.getLong(
-                        elementOffset(i) + UpsertDecoder.PointsDecoder.expectedVersionEncodingOffset(),
-                        UpsertDecoder.BYTE_ORDER)
-                : ANY_VERSION;
+        return buffer.getLong(
+                elementOffset(i) + UpsertDecoder.PointsDecoder.expectedVersionEncodingOffset(),
+                UpsertDecoder.BYTE_ORDER);
     }
 
     /** Returns the offset of a point's vector in {@link #buffer()}. */

@@ -1,6 +1,5 @@
 package io.grape.store.stage;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Checks;
 import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
@@ -43,7 +42,7 @@ final class FormulaScorer implements IntToDoubleFunction {
         this.context = context;
         this.formula = formula;
         this.prefetched = prefetched;
-        compiler = CompiledFilter.compiler(context.schema(), FeatureVersion.LATEST);
+        compiler = CompiledFilter.compiler(context.schema());
     }
 
     @Override

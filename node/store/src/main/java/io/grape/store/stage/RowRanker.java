@@ -153,11 +153,6 @@ final class RowRanker {
     }
 
     private List<Entry> sample(int limit) {
-        if (!Ranking.allowsDrawnPriorities(stage.seed())) {
-            return scan(row -> Ranking.samplePriority(stage.seed(), context.idOf(row)), limit).stream()
-                    .map(sampled -> entry(sampled.row(), NO_SCORE))
-                    .toList();
-        }
         strategy = "random_rows";
         RowSampler sampler = new RowSampler(context, selection, stage.seed(), this::countRow);
         List<Entry> sample = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.grape.store.state;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -15,21 +14,14 @@ import io.grape.model.Vector;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
-import io.grape.model.schema.Datatype;
 import io.grape.model.schema.Names;
-import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
-import io.grape.model.schema.Sharding;
-import io.grape.model.schema.StrictMode;
-import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.store.catalog.CatalogCost;
 import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.request.AnalysisVersions;
-import io.grape.store.request.Rejections;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
@@ -50,16 +42,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     private interface Edit {
         void applyTo(CatalogEditor editor);
 
-        /** Returns the vectors that the request defines. */
-        default Stream<VectorSpec> vectors() {
-            return Stream.empty();
-        }
-
-        /** Returns the payload indexes that the request defines. */
-        default Stream<PayloadIndex> indexes() {
-            return Stream.empty();
-        }
-
         /** Returns the collection options that the request sets. */
         default Stream<ObjectNode> options() {
             return Stream.empty();
@@ -67,16 +49,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     }
 
     private record Create(String name, CollectionSchema schema, boolean mustBeNew) implements Edit {
-        @Override
-        public Stream<VectorSpec> vectors() {
-            return schema.columns().stream().map(VectorColumn::spec);
-        }
-
-        @Override
-        public Stream<PayloadIndex> indexes() {
-            return schema.indexes().values().stream();
-        }
-
         @Override
         public Stream<ObjectNode> options() {
             return Stream.of(schema.options());
@@ -89,21 +61,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     }
 
     private record Alter(int collectionId, List<SchemaChange> changes) implements Edit {
-        @Override
-        public Stream<VectorSpec> vectors() {
-            return changes.stream()
-                    .flatMap(change ->
-                            change instanceof SchemaChange.AddVector add ? Stream.of(add.spec()) : Stream.empty());
-        }
-
-        @Override
-        public Stream<PayloadIndex> indexes() {
-            return changes.stream()
-                    .flatMap(change -> change instanceof SchemaChange.CreateIndex create
-                            ? Stream.of(create.index())
-                            : Stream.empty());
-        }
-
         @Override
         public Stream<ObjectNode> options() {
             return changes.stream()
@@ -121,21 +78,8 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
-            Edit edit = decode(request, limits.node().maxDimension(), FeatureVersion.LATEST);
-            if (state.featureVersion() < FeatureVersion.RELEASE_0_3
-                    && edit.vectors().anyMatch(spec -> spec.datatype() == Datatype.TURBO4)) {
-                throw Rejections.inactiveFeature("datatype turbo4", state.featureVersion());
-            }
-            edit.options().forEach(options -> StrictSchemas.checkOptions(options, state.featureVersion()));
-            edit.indexes().forEach(index -> AnalysisVersions.checkIndex(index, state.featureVersion()));
-            if (edit instanceof Create create
-                    && create.schema().sharding() == Sharding.BY_KEY
-                    && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
-                throw Rejections.inactiveFeature("custom sharding", state.featureVersion());
-            }
-            if (setsExpiry(edit) && state.featureVersion() < FeatureVersion.RELEASE_0_3) {
-                throw Rejections.inactiveFeature("expiry", state.featureVersion());
-            }
+            Edit edit = decode(request, limits.node().maxDimension());
+            edit.options().forEach(StrictSchemas::checkOptions);
             CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
@@ -162,15 +106,10 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         CatalogEntry entry;
         try {
             // The configured maximum may differ between replicas, so only the leader checks it.
-            decode(request, Vector.MAX_DIMENSION, state.featureVersion()).applyTo(editor);
+            decode(request, Vector.MAX_DIMENSION).applyTo(editor);
             entry = editor.finish();
-            if (entry != null && state.featureVersion() >= FeatureVersion.RELEASE_0_3) {
+            if (entry != null) {
                 CatalogCost.checkValues(state.catalog(), entry);
-            } else if (entry != null
-                    && entry.changed().stream()
-                            .anyMatch(changed -> changed.schema().options().has(StrictMode.OPTION))) {
-                // Release 0.2.0 rejects the option as unknown.
-                throw ModelException.malformed("strict mode is not supported; remove " + StrictMode.OPTION);
             }
         } catch (GrapeException rejected) {
             outcome.finishRejected(reject(request, rejected));
@@ -183,14 +122,14 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         outcome.effects().record(index, entry != null);
     }
 
-    private static Edit decode(RequestView request, int maxDimension, int featureVersion) {
+    private static Edit decode(RequestView request, int maxDimension) {
         int id = request.collectionId();
         return switch (request.operation()) {
             case CREATE_COLLECTION -> {
                 CreateCollectionDecoder create = request.decode(new CreateCollectionDecoder());
                 String name = create.name();
                 Names.checkCollection(name);
-                CollectionSchema schema = LogDecoder.schema(create.schema(), featureVersion);
+                CollectionSchema schema = LogDecoder.schema(create.schema());
                 schema.columns().forEach(column -> checkDimension(column.spec(), maxDimension));
                 yield new Create(name, schema, create.mustBeNew() == BooleanType.TRUE);
             }
@@ -202,7 +141,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             }
             case ALTER_COLLECTION -> {
                 List<SchemaChange> changes = LogDecoder.schemaChanges(
-                        request.decode(new AlterCollectionDecoder()).changes(), featureVersion);
+                        request.decode(new AlterCollectionDecoder()).changes());
                 for (SchemaChange change : changes) {
                     if (change instanceof SchemaChange.AddVector add) {
                         checkDimension(add.spec(), maxDimension);
@@ -217,12 +156,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");
         };
-    }
-
-    private static boolean setsExpiry(Edit edit) {
-        return (edit instanceof Create create && create.schema().expiryField() != null)
-                || (edit instanceof Alter alter
-                        && alter.changes().stream().anyMatch(SchemaChange.SetExpiry.class::isInstance));
     }
 
     private static void checkDimension(VectorSpec spec, int maxDimension) {

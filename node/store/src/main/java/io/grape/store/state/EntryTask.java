@@ -14,24 +14,14 @@ public interface EntryTask {
     /** Does about a millisecond of work at most, and returns whether the entry is finished. */
     boolean runSlice();
 
-    /** Returns a task that runs this one and then {@code next}, starting in the slice in which this one finishes. */
-    default EntryTask andThen(EntryTask next) {
-        return new EntryTask() {
-            private boolean isFirstDone;
-
-            @Override
-            public boolean runSlice() {
-                isFirstDone = isFirstDone || EntryTask.this.runSlice();
-                return isFirstDone && next.runSlice();
-            }
-        };
-    }
-
     /** Returns a task that runs a short action at the end of this one's last slice. */
     default EntryTask thenRun(Runnable action) {
-        return andThen(() -> {
-            action.run();
-            return true;
-        });
+        return () -> {
+            boolean isFinished = runSlice();
+            if (isFinished) {
+                action.run();
+            }
+            return isFinished;
+        };
     }
 }

@@ -56,7 +56,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private final TimeAdvanceDecoder timeAdvance = new TimeAdvanceDecoder();
 
     private volatile StateLimits limits;
-    private volatile int featureVersion = FeatureVersion.INITIAL;
+    private volatile int featureVersion = FeatureVersion.BASELINE;
     private int supportedFeatureVersion = FeatureVersion.LATEST;
     /** Seqlock version: odd while an entry is being applied, otherwise twice the applied index. */
     private volatile long version;

@@ -1,13 +1,11 @@
 package io.grape.store.state;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.model.json.Input;
 import io.grape.model.json.StrictModeCodec;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.StrictMode;
-import io.grape.store.request.Rejections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,13 +16,10 @@ final class StrictSchemas {
     private StrictSchemas() {}
 
     /** Checks the settings among a collection's new options. Nothing validates them later. */
-    static void checkOptions(ObjectNode options, int featureVersion) {
+    static void checkOptions(ObjectNode options) {
         Input settings = Input.of(options).get(StrictMode.OPTION);
         if (settings.isPresent()) {
             var _ = StrictModeCodec.decode(settings);
-            if (featureVersion < FeatureVersion.RELEASE_0_3) {
-                throw Rejections.inactiveFeature("strict mode", featureVersion);
-            }
         }
     }
 

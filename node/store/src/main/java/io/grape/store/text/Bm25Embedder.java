@@ -1,9 +1,7 @@
 package io.grape.store.text;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.ModelException;
-import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import java.util.Arrays;
 import java.util.List;
@@ -25,12 +23,11 @@ public final class Bm25Embedder {
     /**
      * Returns the saturated, length-normalised frequency of each token.
      *
-     * @param featureVersion the {@link FeatureVersion} whose tokens are used
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
-    public static Vector.Sparse document(Vector.Text text, int featureVersion) {
+    public static Vector.Sparse document(Vector.Text text) {
         Bm25 options = text.options();
-        TextAnalyzer analyzer = analyzer(options, featureVersion);
+        TextAnalyzer analyzer = TextAnalyzer.forBm25(options.analysis());
         // A map of counts would take ten times the heap for the million prefixes that a text can have.
         IntStream.Builder occurrences = IntStream.builder();
         analyzer.anyDocumentToken(text.text(), token -> {
@@ -65,21 +62,12 @@ public final class Bm25Embedder {
      * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
      */
     public static Vector.Sparse query(Vector.Text text) {
-        List<String> tokens = analyzer(text.options(), FeatureVersion.LATEST).rankingTokens(text.text());
+        List<String> tokens = TextAnalyzer.forBm25(text.options().analysis()).rankingTokens(text.text());
         int[] indices = distinct(
                 tokens.stream().mapToInt(Bm25Embedder::indexOf).sorted().toArray());
         float[] weights = new float[indices.length];
         Arrays.fill(weights, 1);
         return Vector.sparse(indices, weights);
-    }
-
-    /** Stored vectors do not record their analysis, so each tokenizer keeps the version that introduced it. */
-    private static TextAnalyzer analyzer(Bm25 options, int featureVersion) {
-        int version = switch (options.analysis().tokenizer()) {
-            case WORD, WHITESPACE, PREFIX -> TextAnalysis.ORIGINAL_VERSION;
-            case MULTILINGUAL -> TextAnalysis.UNICODE_VERSION;
-        };
-        return new TextAnalyzer(options.analysis().version(version), featureVersion);
     }
 
     private static int indexOf(String token) {

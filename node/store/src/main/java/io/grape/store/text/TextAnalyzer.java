@@ -1,6 +1,5 @@
 package io.grape.store.text;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.ModelException;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
@@ -30,8 +29,8 @@ import org.apache.lucene.analysis.util.CharTokenizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits text into words, and applies folding, stop words, stemming and length limits, in that order. Each {@linkplain
- * TextAnalysis#version() version} has its own rules for the first three steps. Not thread-safe.
+ * Splits text into words, and applies folding, stop words, stemming and length limits, in that order. Applying a write
+ * depends on the tokens, so they may change only with a feature version. Not thread-safe.
  *
  * <p>With the multilingual tokenizer, a run of Chinese, Japanese or Korean characters is stored as its characters and their
  * adjacent pairs, and is searched for by its pairs. Unlike a dictionary, this finds a word in any context.
@@ -50,28 +49,30 @@ public final class TextAnalyzer {
     private static final int MAX_QUERY_TOKENS = TextAnalysis.MAX_TEXT_LENGTH / 2;
 
     private final TextAnalysis options;
-    private final int maxStemmedLength;
+    private final boolean normalizesUnicode;
     private final Chain documents;
     private final Chain withStopwords;
 
     private record Chain(Tokenizer source, TokenStream result) {}
 
-    /** Creates an analyzer for reads and indexes, which follow the latest feature version. */
+    /** Creates the analyzer of a text index. */
     public TextAnalyzer(TextAnalysis options) {
-        this(options, FeatureVersion.LATEST);
+        this(options, true);
     }
 
-    /** Creates an analyzer that yields the tokens of a {@link FeatureVersion}. Those must never change. */
-    public TextAnalyzer(TextAnalysis options, int featureVersion) {
+    private TextAnalyzer(TextAnalysis options, boolean normalizesUnicode) {
         this.options = options;
-        this.maxStemmedLength = featureVersion >= FeatureVersion.RELEASE_0_3 ? MAX_STEMMED_LENGTH : Integer.MAX_VALUE;
+        this.normalizesUnicode = normalizesUnicode;
         this.documents = chain(true);
         this.withStopwords = matchesPrefixes() ? chain(false) : documents;
     }
 
-    /** Returns the last feature version that changed the tokens for the given options. */
-    public static int lastChange(TextAnalysis options) {
-        return options.stemmer() == null ? FeatureVersion.INITIAL : FeatureVersion.RELEASE_0_3;
+    /**
+     * Creates the analyzer for BM25, which normalizes Unicode only with the multilingual tokenizer. Stored vectors consist
+     * of hashes of its tokens and cannot be rebuilt, so the tokens must never change.
+     */
+    static TextAnalyzer forBm25(TextAnalysis options) {
+        return new TextAnalyzer(options, options.tokenizer() == TextAnalysis.Tokenizer.MULTILINGUAL);
     }
 
     /** Returns whether a query token matches every document token that starts with it. */
@@ -101,7 +102,7 @@ public final class TextAnalyzer {
     }
 
     private List<String> queryTokens(String text, boolean isPhrase) {
-        if (options.version() == TextAnalysis.ORIGINAL_VERSION) {
+        if (!normalizesUnicode) {
             return collect(withStopwords, text, isPhrase);
         }
         List<String> tokens = collect(documents, text, isPhrase);
@@ -127,7 +128,7 @@ public final class TextAnalyzer {
      * "quantum the" it may begin "theory". It may also be complete, so test it with {@link #hasWordStartingWith}.
      */
     public @Nullable String unfinishedStopword(String query, List<String> tokens) {
-        if (!matchesPrefixes() || options.version() == TextAnalysis.ORIGINAL_VERSION) {
+        if (!matchesPrefixes()) {
             return null;
         }
         List<String> last = collect(withStopwords, WordTokenizer.trailingWord(query), false);
@@ -208,9 +209,7 @@ public final class TextAnalyzer {
     }
 
     private Chain chain(boolean dropsStopwords) {
-        return options.version() == TextAnalysis.ORIGINAL_VERSION
-                ? originalChain(dropsStopwords)
-                : unicodeChain(dropsStopwords);
+        return normalizesUnicode ? unicodeChain(dropsStopwords) : simpleChain(dropsStopwords);
     }
 
     private Chain unicodeChain(boolean dropsStopwords) {
@@ -233,7 +232,7 @@ public final class TextAnalyzer {
                 .collect(Collectors.toSet());
     }
 
-    private Chain originalChain(boolean dropsStopwords) {
+    private Chain simpleChain(boolean dropsStopwords) {
         boolean splitAtWhitespace = options.tokenizer() == TextAnalysis.Tokenizer.WHITESPACE;
         Tokenizer source = new CharTokenizer(TokenStream.DEFAULT_TOKEN_ATTRIBUTE_FACTORY, MAX_WORD_LENGTH) {
             @Override
@@ -255,12 +254,12 @@ public final class TextAnalyzer {
                         protectLongWords(stream), Character.toUpperCase(language.charAt(0)) + language.substring(1));
     }
 
-    private TokenStream protectLongWords(TokenStream stream) {
+    private static TokenStream protectLongWords(TokenStream stream) {
         CharTermAttribute term = stream.getAttribute(CharTermAttribute.class);
         return new KeywordMarkerFilter(stream) {
             @Override
             protected boolean isKeyword() {
-                return term.length() > maxStemmedLength;
+                return term.length() > MAX_STEMMED_LENGTH;
             }
         };
     }

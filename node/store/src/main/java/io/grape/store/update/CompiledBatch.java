@@ -1,6 +1,5 @@
 package io.grape.store.update;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
@@ -94,7 +93,6 @@ public final class CompiledBatch {
     }
 
     private final CollectionSchema schema;
-    private final int featureVersion;
     private final Function<Filter, CompiledFilter> compiler;
     private final Map<PointId, List<Step>> listedSteps = new LinkedHashMap<>();
     private final Map<Long, FilterSteps> filterStepsByPrefix = new HashMap<>();
@@ -105,13 +103,11 @@ public final class CompiledBatch {
     /**
      * Compiles the operations.
      *
-     * @param featureVersion the {@link FeatureVersion} at the entry's index, which defines their meaning
      * @throws GrapeException if an operation does not fit the schema
      */
-    public CompiledBatch(List<Update> operations, CollectionSchema schema, int featureVersion) {
-        this.featureVersion = featureVersion;
+    public CompiledBatch(List<Update> operations, CollectionSchema schema) {
         this.schema = schema;
-        compiler = CompiledFilter.compiler(schema, featureVersion);
+        compiler = CompiledFilter.compiler(schema);
         for (int order = 0; order < operations.size(); order++) {
             Update operation = operations.get(order);
             Updates.checkSharding(operation, schema);
@@ -266,7 +262,7 @@ public final class CompiledBatch {
     private void addScan(int order, Scan scan, Update.Selecting operation) {
         CompiledFilter compiled = compiler.apply(scan.filter());
         StoredIds key = scan.key();
-        scans.add(compiled.agreesWithIndexes() ? scan : new Scan(Filter.all(), key, scan.maxPoints()));
+        scans.add(scan);
         long prefix = key == null ? 0 : key.keyRecord().high();
         FilterSteps ofKey = filterStepsByPrefix.computeIfAbsent(prefix, _ -> new FilterSteps());
         ofKey.selectors.put(order, scan.filter());
@@ -382,7 +378,7 @@ public final class CompiledBatch {
 
     private Vector embed(PointDraft draft, Vector.Text text) {
         draft.addStepCost(EMBEDDING_COST + text.text().length());
-        return embeddings.computeIfAbsent(text, _ -> Bm25Embedder.document(text, featureVersion));
+        return embeddings.computeIfAbsent(text, Bm25Embedder::document);
     }
 
     private static void requireExists(PointDraft draft) {

@@ -1,6 +1,5 @@
 package io.grape.store.update;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * only grows, and counts nothing for a point that no operation selects. Whether it passes the maximum therefore depends
  * neither on the order of the rows nor on which rows an index excludes. The cost of filters does, and must not be counted.
  *
- * <p>The numbers are part of the meaning of {@link FeatureVersion#RELEASE_0_3} entries. Not thread-safe.
+ * <p>The numbers decide the outcome of committed entries, so they may change only with a feature version. Not thread-safe.
  */
 public final class RewriteBudget {
     private static final long MAX_EXCESS_BYTES = 128L << 20;
@@ -22,18 +21,10 @@ public final class RewriteBudget {
     /** An edit reads and writes the payload, so this allows for four. */
     private static final long ALLOWED_BYTES_PER_STORED_BYTE = 8;
 
-    private final boolean isEnforced;
     private long excessBytes;
 
-    /** Creates the budget of an entry that is applied under the given feature version. */
-    public RewriteBudget(int featureVersion) {
-        isEnforced = featureVersion >= FeatureVersion.RELEASE_0_3;
-    }
-
-    /** Returns whether the budget applies. If so, every selected point must be charged, even after another has failed. */
-    public boolean isEnforced() {
-        return isEnforced;
-    }
+    /** Creates the budget of one entry. Every selected point must be charged, even after another has failed. */
+    public RewriteBudget() {}
 
     /** Returns the bytes that the steps so far have processed beyond the point's allowance. */
     public static long excessBytes(PointDraft point) {
@@ -44,7 +35,7 @@ public final class RewriteBudget {
     /** Adds the growth of a point's {@link #excessBytes}, and returns the entry's error or null. */
     public @Nullable GrapeException charge(long bytes) {
         excessBytes += bytes;
-        if (!isEnforced || excessBytes <= MAX_EXCESS_BYTES) {
+        if (excessBytes <= MAX_EXCESS_BYTES) {
             return null;
         }
         return new GrapeException(

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.management.ThreadMXBean;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
-import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
@@ -31,7 +30,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.agrona.ExpandableArrayBuffer;
 
 /** Validates and applies updates to one collection, like a leader with a heap of 256 MiB. */
 final class LeaderFixture implements AutoCloseable {
@@ -66,20 +64,6 @@ final class LeaderFixture implements AutoCloseable {
 
     String create(String name, CollectionSchema schema) {
         return apply(new Requests().create(1, ++sequence, name, schema));
-    }
-
-    CollectionSchema schema(String name) {
-        return replica.machine.catalog().byName(name).schema();
-    }
-
-    void activate(int featureVersion) {
-        ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
-        replica.apply(
-                entry,
-                new ActivateFeatureVersionEncoder()
-                        .wrapAndApplyHeader(entry, 0, new MessageHeaderEncoder())
-                        .featureVersion(featureVersion)
-                        .limit());
     }
 
     void store(long id, String payload) {

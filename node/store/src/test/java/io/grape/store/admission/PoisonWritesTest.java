@@ -14,7 +14,6 @@ import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
@@ -127,7 +126,6 @@ class PoisonWritesTest {
 
     @Test
     void conditionsThatAreTestedInTurnAreCappedBeforeTheLog() {
-        leader.activate(FeatureVersion.RELEASE_0_3);
         leader.store(1, "{\"a\":7}");
         List<Filter> equalities = IntStream.range(0, 10_001)
                 .<Filter>mapToObj(i -> field("a").eq(i))
@@ -177,12 +175,9 @@ class PoisonWritesTest {
     }
 
     @Test
-    void rewritingIsBoundedFromItsFeatureVersion() {
+    void rewritingIsBounded() {
         leader.store(1, "{\"a\":\"" + "a".repeat(1 << 20) + "\"}");
         byte[] increments = encode(nCopies(70, Update.increment(ids(1), "n", 1)));
-        assertThat(leader.submit(increments)).isEqualTo("70");
-
-        leader.activate(FeatureVersion.RELEASE_0_3);
 
         assertThat(leader.submit(increments)).isEqualTo("WRITE_TOO_EXPENSIVE");
     }
@@ -190,7 +185,6 @@ class PoisonWritesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void exhaustedBudgetIsReportedWhateverTheOrderOfTheRows(boolean isReversed) {
-        leader.activate(FeatureVersion.RELEASE_0_3);
         IntStream.range(0, 200)
                 .map(i -> isReversed ? 199 - i : i)
                 .forEach(id -> leader.store(id, id == 0 ? "{\"n\":true}" : "{}"));
@@ -205,7 +199,6 @@ class PoisonWritesTest {
     @Test
     void catalogCannotGrowWithoutBound() {
         CollectionSchema large = CollectionSchema.empty().metadata(Payloads.parse(array(60_000, _ -> "0")));
-        leader.activate(FeatureVersion.RELEASE_0_3);
 
         assertThat(leader.create("first", large)).isEqualTo("2");
         assertThat(leader.create("second", large)).isEqualTo("COLLECTION_LIMIT");

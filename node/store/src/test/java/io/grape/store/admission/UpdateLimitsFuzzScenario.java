@@ -11,7 +11,6 @@ import static io.grape.store.admission.LeaderFixture.zigzag;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
@@ -180,7 +179,6 @@ class UpdateLimitsFuzzScenario {
     private static void run(Path directory, Supplier<String> payload, List<Case> batch) {
         System.out.print(batch.stream().map(Case::name).toList());
         try (LeaderFixture leader = new LeaderFixture(directory)) {
-            leader.activate(FeatureVersion.LATEST);
             leader.store(1, payload.get());
             byte[] body = UpdateBatches.join(batch.stream()
                     .flatMap(part -> nCopies(

@@ -2,7 +2,6 @@ package io.grape.store.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
 import io.grape.model.Vector;
@@ -15,7 +14,6 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.where.WhereParser;
-import io.grape.store.filter.CompiledFilter;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -25,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The values in writes: what filters select under each feature version, and which vectors may enter the log. */
+/** The values in writes: what filters select, and which vectors may enter the log. */
 class WrittenValuesTest {
     private static final CollectionSchema SCHEMA = CollectionSchema.empty().withIndex("u", IndexType.UUID);
 
@@ -34,17 +32,17 @@ class WrittenValuesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            a = 2019 | 2019.0 | false
-            a != 2019 | 2019.0 | true
-            a except (2019) | 2019.0 | true
-            a > 9007199254740992 | 9007199254740993 | false
-            a >= 9007199254740993 | 9007199254740992 | true
-            a > '2026-01-01' | "2026-03-01T12:00Z" | false
-            not a > '2026-01-01' | "2026-03-01T12:00Z" | true
-            u = '0a1b2c3d00004000800000000000abcd' | "0A1B2C3D-0000-4000-8000-00000000ABCD" | false
-            u != '0a1b2c3d00004000800000000000abcd' | "0A1B2C3D-0000-4000-8000-00000000ABCD" | true
+            a = 2019 | 2019.0 | true
+            a != 2019 | 2019.0 | false
+            a except (2019) | 2019.0 | false
+            a > 9007199254740992 | 9007199254740993 | true
+            a >= 9007199254740993 | 9007199254740992 | false
+            a > '2026-01-01' | "2026-03-01T12:00Z" | true
+            not a > '2026-01-01' | "2026-03-01T12:00Z" | false
+            u = '0a1b2c3d00004000800000000000abcd' | "0A1B2C3D-0000-4000-8000-00000000ABCD" | true
+            u != '0a1b2c3d00004000800000000000abcd' | "0A1B2C3D-0000-4000-8000-00000000ABCD" | false
             """)
-    void filterChangesItsMeaningOnlyWithTheFeatureVersion(String expression, String value, boolean matchedBefore) {
+    void filterComparesExactValues(String expression, String value, boolean matches) {
         Filter filter = WhereParser.parse(expression);
         // These sizes bring in the selector index and the sorted arrays.
         byte[] batch = LeaderFixture.encode(Collections.nCopies(20, Update.deleteVectors(Selector.where(filter), "s")));
@@ -52,27 +50,17 @@ class WrittenValuesTest {
             leader.store(1, "{\"a\":%1$s,\"u\":%1$s}".formatted(value));
             leader.store(2, "{\"a\":%1$s,\"u\":%1$s}".formatted(Collections.nCopies(40, value)));
 
-            assertThat(leader.submit(batch)).isEqualTo(matchedBefore ? "40" : "0");
-            leader.activate(FeatureVersion.RELEASE_0_3);
-            assertThat(leader.submit(batch)).isEqualTo(matchedBefore ? "0" : "40");
-        }
-        if (matchedBefore) {
-            assertThat(CompiledFilter.compiler(SCHEMA, FeatureVersion.MAINTENANCE)
-                            .apply(filter)
-                            .agreesWithIndexes())
-                    .isFalse();
+            assertThat(leader.submit(batch)).isEqualTo(matches ? "40" : "0");
         }
     }
 
     @Test
-    void unsignedOperandWaitsForTheFeatureVersion() {
+    void unsignedOperandMatchesOnlyItsOwnValue() {
         Update delete = Update.delete(Selector.where(Filter.field("a").eq(new BigInteger("18446744073709551615"))));
         try (LeaderFixture leader = new LeaderFixture(directory)) {
             leader.store(1, "{\"a\":18446744073709551615}");
             leader.store(2, "{\"a\":[-1,18446744073709551614]}");
 
-            assertThat(leader.submit(delete)).startsWith("refused MALFORMED_REQUEST");
-            leader.activate(FeatureVersion.RELEASE_0_3);
             assertThat(leader.submit(delete)).isEqualTo("1");
         }
     }

@@ -2,15 +2,11 @@ package io.grape.store.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.sbe.DeleteEncoder;
-import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
 import io.grape.store.request.UpsertView;
 import io.grape.store.testing.StateMachineFixture;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,29 +111,6 @@ class ConditionalWritesTest {
     }
 
     @Test
-    void schemaV1WritesAreUnconditional() {
-        upsert(2, UpsertView.ANY_VERSION, 10, A);
-        UnsafeBuffer message = encodeV1Delete(3, 10);
-        state.machine.apply(3, (short) 1, message, 0, message.capacity());
-        assertThat(state.replies.getLast()).isEqualTo("3: 1 at 3");
-    }
-
-    /** Encodes a delete with the shorter blocks of schema version 1. */
-    private UnsafeBuffer encodeV1Delete(long sequence, long id) {
-        requests.withExpectedVersion(99).delete(1, sequence, 1, id);
-        int header = 8;
-        int block = DeleteEncoder.knownIndexEncodingOffset();
-        int element = DeleteEncoder.PointsEncoder.expectedVersionEncodingOffset();
-        UnsafeBuffer message = new UnsafeBuffer(new byte[header + block + 4 + element]);
-        message.putBytes(0, requests.buffer(), 0, header + block);
-        message.putBytes(header + block, requests.buffer(), header + DeleteEncoder.BLOCK_LENGTH, 4 + element);
-        message.putShort(0, (short) block, ByteOrder.LITTLE_ENDIAN);
-        message.putShort(6, (short) 1, ByteOrder.LITTLE_ENDIAN);
-        message.putShort(header + block, (short) element, ByteOrder.LITTLE_ENDIAN);
-        return message;
-    }
-
-    @Test
     void upsertViewValidatesExpectedVersions() {
         requests.withExpectedVersion(7).upsert(1, 1, 0, 1, 1, false, A);
         UpsertView view = new UpsertView().wrap(requests.buffer(), 0);
@@ -145,8 +118,5 @@ class ConditionalWritesTest {
         assertThat(view.isConsistent()).isTrue();
         requests.withExpectedVersion(-2).upsert(1, 1, 0, 1, 1, false, A);
         assertThat(view.wrap(requests.buffer(), 0).isConsistent()).isFalse();
-        requests.buffer().putShort(6, (short) 1, ByteOrder.LITTLE_ENDIAN);
-        assertThat(view.wrap(requests.buffer(), 0).expectedVersion(0)).isEqualTo(UpsertView.ANY_VERSION);
-        assertThat(UpsertEncoder.SCHEMA_VERSION).isGreaterThan(1);
     }
 }

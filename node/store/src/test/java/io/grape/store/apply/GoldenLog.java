@@ -51,11 +51,9 @@ final class GoldenLog implements AutoCloseable {
     private static final int COLLECTION = 1;
 
     private final StateMachineFixture replica;
-    private final long initialOwnershipHash;
 
     GoldenLog(Path directory) {
         replica = new StateMachineFixture(directory, 10);
-        initialOwnershipHash = replica.machine.shards().hash();
     }
 
     /** Rewrites the golden log at the first path, using the empty directory at the second. */
@@ -81,8 +79,7 @@ final class GoldenLog implements AutoCloseable {
         int definitions = Arrays.deepHashCode(replica.machine.catalog().all().stream()
                 .map(Collection::encodedDefinition)
                 .toArray());
-        // The outcomes of 0.2.0 were recorded without shard ownership, so only its changes count.
-        long hash = replica.hash() - 31 * initialOwnershipHash;
+        long hash = replica.hash();
         return "%s state=%x catalog=%x".formatted(reply.replaceAll("^0: | at .*", ""), hash, definitions);
     }
 

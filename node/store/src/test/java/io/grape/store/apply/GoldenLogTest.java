@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A failure means that replay or a mixed cluster would diverge. Fix the code, never the file. */
 class GoldenLogTest {
     @ParameterizedTest
-    @ValueSource(strings = {"log-0.2.0.tsv", "log-0.3.0.tsv"})
+    @ValueSource(strings = {"log-writes.tsv", "log-features.tsv"})
     void entriesOfAReleaseKeepTheirOutcomes(String file, @TempDir Path directory) throws IOException {
         try (GoldenLog log = new GoldenLog(directory)) {
             for (String line : GoldenFiles.lines(file)) {

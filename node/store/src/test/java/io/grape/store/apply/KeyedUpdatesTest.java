@@ -5,10 +5,8 @@ import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
-import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportRowsEncoder;
@@ -104,17 +102,12 @@ class KeyedUpdatesTest {
     }
 
     @BeforeEach
-    void createCollectionOnceTheFeatureVersionAllowsIt(@TempDir Path directory) {
+    void createCollection(@TempDir Path directory) {
         StoreFactory stores = (id, columns) ->
                 new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, 2L << 30)));
         OwnedShards shards = new OwnedShards(1, InitialShardTable.of(1, 1, List.of(1)));
         machine = new DataStateMachine(stores, new Recorder(), new StateLimits(10, 10), shards);
-        Requests create = new Requests().create(1, 1, "c", SCHEMA);
-        assertThat(submit(create)).isEqualTo("BACK_PRESSURE");
-        activate(FeatureVersion.MAINTENANCE);
-        assertThat(submit(create)).isEqualTo("UNSUPPORTED_VERSION");
-        activate(FeatureVersion.RELEASE_0_3);
-        submit(create);
+        submit(new Requests().create(1, 1, "c", SCHEMA));
         store = machine.catalog().byId(COLLECTION).store();
         for (ShardKey key : List.of(A, B)) {
             Point withUuid = new Point(UUID_ID, Map.of(), Payloads.of(Map.of("n", 2)));
@@ -276,16 +269,6 @@ class KeyedUpdatesTest {
                 .takeWhile(row -> row != StoreView.NO_ROW && stored.contains(view.idHigh(row)))
                 .mapToObj(row -> view.read(row, new Row()))
                 .toList();
-    }
-
-    private void activate(int version) {
-        var encoder = new ActivateFeatureVersionEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        machine.apply(
-                ++index,
-                EntryType.COMMAND.value(),
-                buffer,
-                0,
-                encoder.featureVersion(version).limit());
     }
 
     private String under(ShardKey key, Update... operations) {

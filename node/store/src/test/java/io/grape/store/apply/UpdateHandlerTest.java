@@ -84,6 +84,7 @@ class UpdateHandlerTest {
     private long index;
     private long sequence;
     private String reply;
+    private long budgetBytes = 2L << 30;
 
     private final class Recorder implements Replies {
         @Override
@@ -108,8 +109,8 @@ class UpdateHandlerTest {
 
     @BeforeEach
     void open() {
-        StoreFactory stores = (id, columns) ->
-                new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, 2L << 30)));
+        StoreFactory stores = (id, columns) -> new MappedStore(
+                PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, budgetBytes)));
         machine = new DataStateMachine(
                 stores,
                 new Recorder(),
@@ -282,7 +283,11 @@ class UpdateHandlerTest {
 
     @Test
     void updateThatWouldExceedTheBudgetIsRejected() {
-        load(3_000);
+        close();
+        directory = directory.resolve("small");
+        budgetBytes = 64 << 20;
+        open();
+        load(100);
 
         assertThat(update(Update.overwritePayload(ALL, Map.of("a", "x".repeat(1 << 20)))))
                 .startsWith("MEMORY_LIMIT");

@@ -3,15 +3,12 @@ package io.grape.store.index;
 import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.FilterCodec;
 import io.grape.model.json.Trees;
-import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.where.WhereParser;
-import io.grape.store.filter.CompiledFilter;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
@@ -78,7 +75,6 @@ class ExactValuesProperty {
                             checkFacet(searcher, selection);
                         }
                     }
-                    checkOldEntry(random.nextBoolean() ? filter : Filter.not(filter), fixture.schema, view, index);
                 }
             }
         }
@@ -114,18 +110,6 @@ class ExactValuesProperty {
                         .flatMap(row -> stored.get(row).stream())
                         .filter(ExactValuesProperty::isInteger)
                         .collect(Collectors.groupingBy(value -> value, Collectors.counting())));
-    }
-
-    /** A replica with an index must test every row that a replica without one would change. */
-    private void checkOldEntry(Filter filter, CollectionSchema schema, StoreView view, PayloadSearcher index) {
-        CompiledFilter old =
-                CompiledFilter.compiler(schema, FeatureVersion.MAINTENANCE).apply(filter);
-        if (old.agreesWithIndexes()) {
-            RowSelection latest = index.select(filter);
-            assertThat(IntStream.range(0, ROWS).filter(row -> !latest.test(row) && old.test(view, row)))
-                    .as("seed %d: %s", seed, filter)
-                    .isEmpty();
-        }
     }
 
     private static Filter throughTheWire(Filter filter) {

@@ -3,9 +3,7 @@ package io.grape.store.index;
 import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.filter.Filter;
@@ -106,11 +104,9 @@ class ManyAlternativesTest {
     }
 
     @Test
-    void olderLogEntriesKeepTheirLimit() {
+    void logEntryMayHaveOverTenThousandConditions() {
         JsonNode entry = Trees.array(List.<Update>of(Update.delete(Selector.where(files(2000)))), UpdateCodec::encode);
-        assertThat(LogDecoder.updates(entry, FeatureVersion.RELEASE_0_3)).hasSize(1);
-        assertThatThrownBy(() -> LogDecoder.updates(entry, FeatureVersion.MAINTENANCE))
-                .hasMessageContaining("from 1 to 10000");
+        assertThat(LogDecoder.updates(entry)).hasSize(1);
     }
 
     private static long workOnLastFile(int count) {

@@ -3,7 +3,6 @@ package io.grape.store.index;
 import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
@@ -55,7 +54,6 @@ class TextSearchTest {
             word | ,'ascii_folding':true,'stemmer':{'type':'snowball','language':'ru'} | НОВЫЙ | новая | старая
             word | ,'ascii_folding':true | мой ёж за\u0301мок їх | мой,еж,замок,їх | мои,іх
             multilingual | ,'stopwords':{'languages':['chinese','ja','en']} | the 我们的仓库 | 仓库 | the
-            word | ,'analysis_version':1 | cre\u0300me Straße | me,straße | crème,strasse
             """;
 
     private final long seed = Long.getLong("grape.test.seed", 1);
@@ -112,17 +110,11 @@ class TextSearchTest {
     }
 
     @Test
-    void blankTextMatchesNothingExceptInOldEntries() throws IOException {
+    void blankTextMatchesNothing() throws IOException {
         store(List.of("red kettle"));
         for (Filter.TextMode mode : Filter.TextMode.values()) {
             assertThat(finds(0, "", mode)).isFalse();
             assertThat(finds(0, " ", mode)).isFalse();
-        }
-        CompiledFilter old = CompiledFilter.compiler(fixture.schema, FeatureVersion.MAINTENANCE)
-                .apply(Filter.field("t").text(""));
-        try (StoreView view = fixture.store.newView().begin()) {
-            assertThat(old.test(view, view.find(0, 0))).isTrue();
-            assertThat(old.agreesWithIndexes()).isFalse();
         }
     }
 
@@ -148,8 +140,7 @@ class TextSearchTest {
                     assertThat(finds(id, text, mode)).as(context).isEqualTo(!tokens.isEmpty());
                 }
                 Vector.Text vector = new Vector.Text(text, Bm25.DEFAULT.analysis(options));
-                int[] stored =
-                        Bm25Embedder.document(vector, FeatureVersion.LATEST).indices();
+                int[] stored = Bm25Embedder.document(vector).indices();
                 if (stored.length > 0) {
                     assertThat(Bm25Embedder.query(vector).indices()).as(context).containsAnyOf(stored);
                 }

@@ -2,7 +2,6 @@ package io.grape.store.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.group.GroupShards;
@@ -70,7 +69,7 @@ class OwnershipHashTest {
 
     private static GroupShards empty() {
         var storage = new MigrationStorage(SHARDS, MigrationLimits.DEFAULT);
-        storage.bind(new GroupRows(ReplicaStores.none(), null, () -> FeatureVersion.LATEST));
+        storage.bind(new GroupRows(ReplicaStores.none(), null));
         return new GroupShards(SHARDS, 10, storage);
     }
 }

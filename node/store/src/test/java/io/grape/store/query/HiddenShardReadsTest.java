@@ -18,8 +18,6 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.NamedSearchEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
-import io.grape.codecs.sbe.SearchBatchEncoder;
-import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.SearchHitsDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
@@ -100,7 +98,7 @@ class HiddenShardReadsTest {
             points.store().put(new Row().reset(0, id, 1).putDense(points.defaultColumn(), new float[] {id}));
         }
         points.store().publish();
-        migrate(GroupMigrationAction.EXPORT_IN_PLACE);
+        migrate(GroupMigrationAction.EXPORT_BEGIN);
         migrate(GroupMigrationAction.SEAL);
         migrate(GroupMigrationAction.DROP);
         visibleIds = LongStream.range(0, POINTS)
@@ -133,16 +131,6 @@ class HiddenShardReadsTest {
 
         var found = new SearchHitsDecoder().wrapAndApplyHeader(new UnsafeBuffer(body()), 0, replyHeader);
         assertThat(found.points()).isEqualTo(visibleIds.size());
-    }
-
-    @Test
-    void batchSkipsHiddenRows() {
-        var batch = new SearchBatchEncoder().wrapAndApplyHeader(request, 0, header);
-        batch.collectionId(1).k(POINTS).dimension(1).scoreLimit(Float.NaN).putVectors(ORIGIN, 0, ORIGIN.length);
-        execute(new SearchBatchHandler(context, node), batch.limit());
-
-        var found = new SearchBatchReplyDecoder().wrapAndApplyHeader(reply, 0, replyHeader);
-        assertThat(found.queries().next().hitCount()).isEqualTo(visibleIds.size());
     }
 
     @Test

@@ -48,18 +48,15 @@ class RowSamplerTest {
     }
 
     @Test
-    void mergedSampleIsUniformOverUnequalGroupsAndReleases() {
+    void mergedSampleIsUniformOverUnequalGroups() {
         try (RankedStore small = group(0, 3);
                 RankedStore large = group(100, 40);
-                RankedStore old = group(200, 4)) {
+                RankedStore other = group(200, 4)) {
             large.points.remove(0, 105);
-            // A node of release 0.2 returns no priorities.
-            List<StageHit> hashed = old.run(sample(Filter.all(), 4, 1L << 40)).hits();
-            assertThat(hashed).hasSize(4).allMatch(hit -> hit.orderValue() == null);
             Map<Long, Integer> counts = new HashMap<>();
             for (int seed = 0; seed < 3000; seed++) {
                 Stage.Points stage = sample(Filter.field("n").lt(14), 2, seed);
-                List<StageHit> hits = new ArrayList<>(hashed);
+                List<StageHit> hits = new ArrayList<>(other.run(stage).hits());
                 hits.addAll(small.run(stage).hits());
                 hits.addAll(large.run(stage).hits());
                 Ranking.best(hits, Ranking.of(stage, Metric.DOT), StageHit::id, 2)

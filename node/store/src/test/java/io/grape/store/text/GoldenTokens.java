@@ -21,19 +21,17 @@ final class GoldenTokens {
 
     private GoldenTokens() {}
 
-    /** Writes the golden file at the given path. Run it with the classes of the release. */
+    /** Writes the golden file for text indexes to the given path. That for BM25 must never be recorded again. */
     public static void main(String[] paths) throws IOException {
-        Files.write(Path.of(paths[0]), describe(List.of(TextAnalysis.Tokenizer.values()), TextAnalyzer::new));
+        Files.write(Path.of(paths[0]), describe(TextAnalyzer::new));
     }
 
-    static List<String> describe(
-            List<TextAnalysis.Tokenizer> tokenizers, Function<TextAnalysis, TextAnalyzer> analyzers)
-            throws IOException {
+    static List<String> describe(Function<TextAnalysis, TextAnalyzer> analyzers) throws IOException {
         // The JDK supplies the character classes and case mappings. Later planes have no letters.
         String unicode =
                 IntStream.range(0, 0x40000).mapToObj(Character::toString).collect(Collectors.joining(" "));
         List<String> lines = new ArrayList<>();
-        for (TextAnalysis.Tokenizer tokenizer : tokenizers) {
+        for (TextAnalysis.Tokenizer tokenizer : TextAnalysis.Tokenizer.values()) {
             TextAnalysis base = TextAnalysis.DEFAULT.tokenizer(tokenizer);
             Map<String, TextAnalysis> variants = Map.of(
                     "default",

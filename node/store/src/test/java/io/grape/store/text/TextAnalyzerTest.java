@@ -1,10 +1,10 @@
 package io.grape.store.text;
 
 import org.junit.jupiter.api.Tag;
+import static io.grape.model.TextAnalysis.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FeatureVersion;
 import io.grape.model.Bm25;
 import io.grape.model.TextAnalysis;
 import io.grape.model.TextAnalysis.Tokenizer;
@@ -17,24 +17,25 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class TextAnalyzerTest {
-    private static final TextAnalysis ORIGINAL = TextAnalysis.DEFAULT.version(TextAnalysis.ORIGINAL_VERSION);
-
     @Test
     void appliesEachOption() {
         String text = "The Café's\u00a0running, m²";
-        assertThat(tokens(ORIGINAL, text)).isEqualTo("the café s running m²");
-        assertThat(tokens(ORIGINAL.lowercase(false).asciiFolding(true), text)).isEqualTo("The Cafe s running m2");
-        assertThat(tokens(ORIGINAL.tokenizer(TextAnalysis.Tokenizer.WHITESPACE), text))
+        assertThat(tokens(DEFAULT, text)).isEqualTo("the café s running m²");
+        assertThat(tokens(DEFAULT.lowercase(false).asciiFolding(true), text)).isEqualTo("The Cafe s running m2");
+        assertThat(tokens(DEFAULT.tokenizer(TextAnalysis.Tokenizer.WHITESPACE), text))
                 .isEqualTo("the café's running, m²");
-        assertThat(tokens(ORIGINAL.minTokenLength(3).maxTokenLength(4), text)).isEqualTo("the café");
-        assertThat(tokens(TextAnalysis.language("english").stopwords(List.of("CAFÉ")), text))
+        assertThat(tokens(DEFAULT.minTokenLength(3).maxTokenLength(4), text)).isEqualTo("the café");
+        assertThat(String.join(
+                        " ",
+                        new TextAnalyzer(TextAnalysis.language("english").stopwords(List.of("CAFÉ")))
+                                .documentTokens(text)))
                 .isEqualTo("run m2");
-        assertThat(tokens(ORIGINAL, "x".repeat(5000))).isEqualTo("x".repeat(5000));
+        assertThat(tokens(DEFAULT, "x".repeat(5000))).isEqualTo("x".repeat(5000));
     }
 
     @Test
-    void prefixQueriesKeepStopWordsAndAreTruncated() {
-        var analyzer = new TextAnalyzer(ORIGINAL.tokenizer(TextAnalysis.Tokenizer.PREFIX)
+    void bm25PrefixQueriesKeepStopWordsAndAreTruncated() {
+        var analyzer = TextAnalyzer.forBm25(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX)
                 .stopwords(List.of("the"))
                 .maxTokenLength(4));
         assertThat(analyzer.documentTokens("the theory")).containsExactly("theo");
@@ -66,48 +67,38 @@ class TextAnalyzerTest {
         int[] indices = {156908512, 613153351};
         Vector.Text text = Vector.text("Hello, the foo won't just HELLO");
         double saturation = 1.2 * (0.25 + 0.75 * 3 / 256);
-        assertThat(Bm25Embedder.document(text, FeatureVersion.LATEST)).isEqualTo(Vector.sparse(indices, new float[] {
+        assertThat(Bm25Embedder.document(text)).isEqualTo(Vector.sparse(indices, new float[] {
             (float) (2.2 / (1 + saturation)), (float) (4.4 / (2 + saturation))
         }));
         assertThat(Bm25Embedder.query(text)).isEqualTo(Vector.sparse(indices, new float[] {1, 1}));
-        assertThat(Bm25Embedder.document(Vector.text("the"), FeatureVersion.LATEST)
-                        .indices())
-                .isEmpty();
-        Bm25 prefixes = Bm25.DEFAULT.analysis(ORIGINAL.tokenizer(TextAnalysis.Tokenizer.PREFIX));
-        assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes), FeatureVersion.LATEST)
-                        .indices())
+        assertThat(Bm25Embedder.document(Vector.text("the")).indices()).isEmpty();
+        Bm25 prefixes = Bm25.DEFAULT.analysis(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX));
+        assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes)).indices())
                 .hasSize(4)
                 .contains(indices[0]);
     }
 
     private static String tokens(TextAnalysis options, String text) {
-        return String.join(" ", new TextAnalyzer(options).documentTokens(text));
+        return String.join(" ", TextAnalyzer.forBm25(options).documentTokens(text));
     }
 
     /** Apply uses these tokens. If an upgrade of Lucene, ICU or the JDK changes them, older entries still need the old ones. */
     @Test
     @Tag("extended")
     void tokensOfAReleaseNeverChange() throws IOException {
-        assertThat(GoldenTokens.describe(
-                        List.of(Tokenizer.WORD, Tokenizer.WHITESPACE, Tokenizer.PREFIX),
-                        options -> new TextAnalyzer(
-                                options.version(TextAnalysis.ORIGINAL_VERSION), FeatureVersion.MAINTENANCE)))
-                .containsExactlyElementsOf(GoldenFiles.lines("tokens-0.2.0.txt"));
-        assertThat(GoldenTokens.describe(
-                        List.of(Tokenizer.values()),
-                        options -> new TextAnalyzer(
-                                options.version(TextAnalysis.UNICODE_VERSION), FeatureVersion.RELEASE_0_3)))
-                .containsExactlyElementsOf(GoldenFiles.lines("tokens-0.3.0.txt"));
+        assertThat(GoldenTokens.describe(TextAnalyzer::new))
+                .containsExactlyElementsOf(GoldenFiles.lines("tokens-index.txt"));
+        assertThat(GoldenTokens.describe(TextAnalyzer::forBm25))
+                .containsExactlyElementsOf(GoldenFiles.lines("tokens-bm25.txt"));
     }
 
     @Test
-    void veryLongWordIsStemmedOnlyInOldEntries() {
-        TextAnalysis german = TextAnalysis.language("german").version(TextAnalysis.ORIGINAL_VERSION);
+    void veryLongWordIsNotStemmed() {
+        TextAnalysis german = TextAnalysis.language("german");
         String word = "ß".repeat(1_025);
 
-        assertThat(new TextAnalyzer(german).documentTokens(word + " Bücher")).containsExactly(word, "buch");
-        assertThat(new TextAnalyzer(german, FeatureVersion.MAINTENANCE).documentTokens(word))
-                .containsExactly("ss".repeat(1_025));
+        assertThat(TextAnalyzer.forBm25(german).documentTokens(word + " Bücher"))
+                .containsExactly(word, "buch");
     }
 
     /** Like the golden files, these tokens must never change. They depend on ICU's dictionaries. */
@@ -127,8 +118,7 @@ class TextAnalyzerTest {
             Vector.Text composed = new Vector.Text("crème", options);
             Vector.Text decomposed = new Vector.Text("cre\u0300me", options);
             assertThat(Bm25Embedder.query(composed).equals(Bm25Embedder.query(decomposed)))
-                    .isEqualTo(Bm25Embedder.document(composed, FeatureVersion.LATEST)
-                            .equals(Bm25Embedder.document(decomposed, FeatureVersion.LATEST)))
+                    .isEqualTo(Bm25Embedder.document(composed).equals(Bm25Embedder.document(decomposed)))
                     .isEqualTo(tokenizer == Tokenizer.MULTILINGUAL);
         }
     }

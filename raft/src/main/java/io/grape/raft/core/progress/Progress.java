@@ -33,7 +33,7 @@ public final class Progress {
     private long storageId;
     private long incarnation = RoundTripEstimator.UNKNOWN;
     private long matchBeforeRestart;
-    private boolean supportsCoalescing;
+    private boolean hasAnsweredAppend;
     private boolean supportsLease;
     private boolean hibernating;
     private boolean behind;
@@ -168,7 +168,7 @@ public final class Progress {
             matchBeforeRestart = Math.max(matchBeforeRestart, match);
             match = 0;
             ackedRequestSentNs = RoundTripEstimator.UNKNOWN;
-            supportsCoalescing = false;
+            hasAnsweredAppend = false;
             supportsLease = false;
             resetHibernation();
             becomeProbe(probeIndex);
@@ -264,10 +264,10 @@ public final class Progress {
         return sentNs;
     }
 
-    /** Sets whether the peer supports coalesced heartbeats. Until this is set, heartbeats are sent as empty appends. */
+    /** Records that this incarnation of the peer has answered an append. Until then, heartbeats are empty appends. */
     @HotPath
-    public void supportsCoalescing(boolean supported) {
-        supportsCoalescing = supported;
+    public void onAppendReply() {
+        hasAnsweredAppend = true;
     }
 
     /**
@@ -275,7 +275,7 @@ public final class Progress {
      * only their responses report, durably, that the repair has ended.
      */
     public boolean mayCoalesce() {
-        return supportsCoalescing && !underRepair;
+        return hasAnsweredAppend && !underRepair;
     }
 
     /** Records whether the peer is recovering its log. */

@@ -3,8 +3,6 @@ package io.grape.raft.journal.record;
 import static io.grape.raft.journal.record.RecordDescriptor.ACKNOWLEDGED_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.BATCH_HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.BATCH_TRAILER_LENGTH;
-import static io.grape.raft.journal.record.RecordDescriptor.COVERAGE_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.COVERS_CHECKSUMS;
 import static io.grape.raft.journal.record.RecordDescriptor.CRC_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_CRC_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_LENGTH_OFFSET;
@@ -12,6 +10,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.OPEN_ID_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.RECORD_TYPE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.SYNCED_POSITION_OFFSET;
+import static io.grape.raft.journal.record.RecordDescriptor.TRAILER_PADDING_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -149,7 +148,7 @@ public final class BatchFrame {
         RecordDescriptor.putHeader(
                 buffer, limit, BATCH_TRAILER_LENGTH, RecordDescriptor.BATCH_TRAILER, 0, ordinal, records);
         putInt(limit, FRAME_CRC_OFFSET, digest.value());
-        putInt(limit, COVERAGE_OFFSET, COVERS_CHECKSUMS);
+        putInt(limit, TRAILER_PADDING_OFFSET, 0);
         sealRecord(limit, salt);
         bytes.limit(end).position(0);
         return bytes;

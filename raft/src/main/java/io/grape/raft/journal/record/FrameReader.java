@@ -3,9 +3,6 @@ package io.grape.raft.journal.record;
 import static io.grape.raft.journal.record.RecordDescriptor.ALIGNMENT;
 import static io.grape.raft.journal.record.RecordDescriptor.BATCH_HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.BATCH_TRAILER_LENGTH;
-import static io.grape.raft.journal.record.RecordDescriptor.COVERAGE_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.COVERS_BYTES;
-import static io.grape.raft.journal.record.RecordDescriptor.COVERS_CHECKSUMS;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_CRC_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_LENGTH_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_OVERHEAD;
@@ -114,19 +111,13 @@ public final class FrameReader {
                 && recordsFillFrame(offset + BATCH_HEADER_LENGTH, trailer, records(offset));
     }
 
-    /** Verifies the frame checksum in the trailer and, if it is a digest of record checksums, each record too. */
+    /** Verifies each record, and the frame checksum in the trailer, which is a digest of the records' checksums. */
     private boolean hasValidChecksum(int frame, int trailer) {
         int frameLength = trailer + BATCH_TRAILER_LENGTH - frame;
         int expected = RecordDescriptor.intField(buffer, trailer, FRAME_CRC_OFFSET);
-        int coverage = RecordDescriptor.intField(buffer, trailer, COVERAGE_OFFSET);
-        if (coverage == COVERS_BYTES) {
-            return crc.compute(bytes, frame, trailer, salt, frameLength) == expected;
-        }
         digest.reset(salt, frameLength);
         digest.add(RecordDescriptor.crc(buffer, frame));
-        return coverage == COVERS_CHECKSUMS
-                && digestRecords(frame + BATCH_HEADER_LENGTH, trailer) == NULL_OFFSET
-                && digest.value() == expected;
+        return digestRecords(frame + BATCH_HEADER_LENGTH, trailer) == NULL_OFFSET && digest.value() == expected;
     }
 
     /**

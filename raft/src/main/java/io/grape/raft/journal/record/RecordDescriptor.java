@@ -98,16 +98,10 @@ public final class RecordDescriptor {
 
     public static final int FRAME_CRC_OFFSET = HEADER_LENGTH;
 
-    public static final int COVERAGE_OFFSET = FRAME_CRC_OFFSET + Integer.BYTES;
+    public static final int TRAILER_PADDING_OFFSET = FRAME_CRC_OFFSET + Integer.BYTES;
 
     /** Length of a BATCH_TRAILER record. */
-    public static final int BATCH_TRAILER_LENGTH = COVERAGE_OFFSET + Integer.BYTES;
-
-    /** The frame checksum covers all bytes before the trailer (format version 1). */
-    public static final int COVERS_BYTES = 0;
-
-    /** The frame checksum covers the checksums of the batch header and records (format version 2). */
-    public static final int COVERS_CHECKSUMS = 1;
+    public static final int BATCH_TRAILER_LENGTH = TRAILER_PADDING_OFFSET + Integer.BYTES;
 
     public static final int VOTED_FOR_OFFSET = HEADER_LENGTH;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *   Segment v2, little-endian
  *   offset  size  field          meaning
  *        0     8  magic          the bytes GRAPEJNL
- *        8     4  formatVersion  2; version 1 uses a different frame checksum and is still readable
+ *        8     4  formatVersion  3
  *       12     4  salt           checksum salt; changes each time the file is reused
  *       16     8  sequence       sequence number: 0, 1, 2 ...; -1 while the file is free
  *       24     8  segmentLength  file length in bytes
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentDescriptor {
     /** Version of the format that this code writes. */
-    public static final int FORMAT_VERSION = 2;
+    public static final int FORMAT_VERSION = 3;
 
     /** The bytes GRAPEJNL, read as a little-endian long. */
     public static final long MAGIC = 0x4C_4E_4A_45_50_41_52_47L;

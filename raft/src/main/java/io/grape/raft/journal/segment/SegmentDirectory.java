@@ -167,11 +167,11 @@ public final class SegmentDirectory {
 
     private void checkHeader(Path path, JournalFile file, Header header) throws IOException {
         GrapeException problem = null;
-        if (header.formatVersion() > SegmentDescriptor.FORMAT_VERSION) {
+        if (header.formatVersion() != SegmentDescriptor.FORMAT_VERSION) {
             problem = new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
                     "journal segment " + path + " has format version " + header.formatVersion()
-                            + "; this version of Grape reads up to " + SegmentDescriptor.FORMAT_VERSION);
+                            + "; this version of Grape reads version " + SegmentDescriptor.FORMAT_VERSION);
         } else if (header.nodeId() != settings.nodeId() || header.pipelineId() != settings.pipelineId()) {
             problem = new GrapeException(
                     ErrorCode.DATA_OWNED_BY_OTHER_NODE,

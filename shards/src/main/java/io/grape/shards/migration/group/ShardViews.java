@@ -16,9 +16,9 @@ import org.agrona.ExpandableArrayBuffer;
  * Immutable snapshot of a group's migration state for one shard, for coordinators on other threads or nodes.
  *
  * <pre>
- * Views v2 and v3, little-endian
+ * Views v4, little-endian
  * offset  size  field           meaning
- *      0     4  version         2, or 3 if inPlace follows
+ *      0     4  version         4
  *      4    52  source          ownership state
  *     56    24  sealedDigest    long rows, long high, long low
  *     80     4  isPurgePending  1 if the rows of a released shard are not yet deleted
@@ -27,7 +27,7 @@ import org.agrona.ExpandableArrayBuffer;
  *    140     8  lastRoundRows   rows in the last completed round
  *    148     4  verification    0 pending, 1 equal, 2 different
  *    152    20  cursor          long stagedIndex, long attempt, int nextSequence
- *    172    20  inPlace         ints isImporting, isPurgePending, isIndexing, long receivedCost
+ *    172    16  inPlace         int isPurgePending, int isIndexing, long receivedCost
  *
  * ownership state: int owner, then longs exporting, sealedFor, sealedIndex, staging, stagedIndex, closedThrough
  * </pre>
@@ -37,12 +37,10 @@ import org.agrona.ExpandableArrayBuffer;
  * @param cursor copy position at the destination
  */
 public record ShardViews(SourceView source, DestinationView destination, ChunkCursor cursor) {
-    /** Encoded size of version 2 in bytes. */
-    public static final int ENCODED_BYTES = 172;
+    /** Encoded size in bytes. */
+    public static final int ENCODED_BYTES = 188;
 
-    private static final int VERSION = 2;
-    private static final int IN_PLACE_VERSION = 3;
-    private static final int IN_PLACE_BYTES = ENCODED_BYTES + 20;
+    private static final int VERSION = 4;
     private static final int VERIFICATION_OFFSET = 148;
     private static final List<Verification> VERIFICATION_BY_CODE =
             List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
@@ -61,9 +59,7 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     /** Serializes the views deterministically. */
     public byte[] encode() {
         InPlaceProgress inPlace = destination.inPlace();
-        boolean isInPlace = !inPlace.equals(InPlaceProgress.NONE);
-        ByteCursor out =
-                new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(isInPlace ? IN_PLACE_VERSION : VERSION);
+        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
         source.ownership().encode(out);
         source.sealedDigest().encode(out);
         out.putInt(source.isPurgePending() ? 1 : 0);
@@ -73,20 +69,16 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
                 .putInt(VERIFICATION_BY_CODE.indexOf(destination.verification()))
                 .putLong(cursor.stagedIndex())
                 .putLong(cursor.attempt())
-                .putInt(cursor.nextSequence());
-        if (isInPlace) {
-            out.putInt(inPlace.isImporting() ? 1 : 0)
-                    .putInt(inPlace.isPurgePending() ? 1 : 0)
-                    .putInt(inPlace.isIndexing() ? 1 : 0)
-                    .putLong(inPlace.receivedCost());
-        }
+                .putInt(cursor.nextSequence())
+                .putInt(inPlace.isPurgePending() ? 1 : 0)
+                .putInt(inPlace.isIndexing() ? 1 : 0)
+                .putLong(inPlace.receivedCost());
         return out.toArray();
     }
 
     /** Returns whether the bytes are in a supported format. The sender may be running a different version. */
     public static boolean canDecode(DirectBuffer buffer, int offset, int length) {
-        if ((length != ENCODED_BYTES && length != IN_PLACE_BYTES)
-                || buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) != versionOf(length)) {
+        if (length != ENCODED_BYTES || buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) != VERSION) {
             return false;
         }
         int verification = buffer.getInt(offset + VERIFICATION_OFFSET, ByteOrder.LITTLE_ENDIAN);
@@ -100,7 +92,7 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
      */
     public static ShardViews decode(DirectBuffer buffer, int offset, int length) {
         ByteCursor in = new ByteCursor(buffer, offset, length);
-        in.requireVersion(versionOf(length), "shard views");
+        in.requireVersion(VERSION, "shard views");
         SourceView source = new SourceView(ShardOwnershipState.decode(in), ContentDigest.decode(in), in.getInt() != 0);
         DestinationView destination = new DestinationView(
                 ShardOwnershipState.decode(in),
@@ -108,12 +100,6 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
                 in.getLong(),
                 VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size())));
         var views = new ShardViews(source, destination, new ChunkCursor(in.getLong(), in.getLong(), in.getInt()));
-        return length == IN_PLACE_BYTES
-                ? views.with(new InPlaceProgress(in.getInt() != 0, in.getInt() != 0, in.getInt() != 0, in.getLong()))
-                : views;
-    }
-
-    private static int versionOf(int length) {
-        return length == IN_PLACE_BYTES ? IN_PLACE_VERSION : VERSION;
+        return views.with(new InPlaceProgress(in.getInt() != 0, in.getInt() != 0, in.getLong()));
     }
 }

@@ -188,7 +188,7 @@ class MigrationDataLossTest {
         for (int i = 1; i < MigrationLimits.DEFAULT.maxRounds(); i++) {
             completeRound(++round, 1 << 13);
         }
-        assertThat(nextStep()).isEqualTo(MigrationStep.ABORT);
+        assertThat(nextStep()).isEqualTo(MigrationStep.SEAL);
     }
 
     private void completeRound(int round, int rows) {

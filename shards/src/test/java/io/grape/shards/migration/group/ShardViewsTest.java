@@ -29,8 +29,7 @@ class ShardViewsTest {
 
     @Test
     void progressInPlaceRoundTrips() {
-        for (var progress :
-                List.of(new InPlaceProgress(true, false, true, 7), new InPlaceProgress(false, true, false, 0))) {
+        for (var progress : List.of(new InPlaceProgress(false, true, 7), new InPlaceProgress(true, false, 0))) {
             ShardViews views = randomViews(new Random(3)).with(progress);
             UnsafeBuffer buffer = new UnsafeBuffer(views.encode());
             assertThat(ShardViews.canDecode(buffer, 0, buffer.capacity())).isTrue();
@@ -57,8 +56,8 @@ class ShardViewsTest {
         ShardViews views = randomViews(new Random(2));
         UnsafeBuffer buffer = new UnsafeBuffer(views.encode());
 
-        assertThat(buffer.getInt(0)).isEqualTo(2);
-        assertThat(buffer.capacity()).isEqualTo(172);
+        assertThat(buffer.getInt(0)).isEqualTo(4);
+        assertThat(buffer.capacity()).isEqualTo(188);
         assertThat(buffer.getLong(8)).isEqualTo(views.source().ownership().exporting());
         assertThat(buffer.getLong(56)).isEqualTo(views.source().sealedDigest().rows());
         assertThat(buffer.getLong(88)).isEqualTo(views.destination().ownership().exporting());
