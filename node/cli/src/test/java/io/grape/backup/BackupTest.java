@@ -242,6 +242,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("extended")
     void laterBackupsStoreOnlyChangesAndSurvivePruning() throws IOException {
         CollectionClient points = fill("points", 0, 3000);
         Manifest first = backUp();
