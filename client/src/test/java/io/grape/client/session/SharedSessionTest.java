@@ -38,7 +38,7 @@ import org.agrona.concurrent.NoOpIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Runs a shared client in virtual time against a node of this release or of 0.2.0. Keys are numbers. */
+/** Runs a shared client in virtual time against a scripted node. Keys are numbers. */
 class SharedSessionTest {
     private static final long SECOND_NS = 1_000_000_000;
     private static final int SLOTS = 1000;
