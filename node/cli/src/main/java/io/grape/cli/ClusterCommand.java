@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -92,7 +93,8 @@ final class ClusterCommand extends BaseCommand implements Runnable {
                             + existing.get().members().size() + " nodes, but --nodes is " + nodes
                             + "; use the original node count or a different --directory");
         }
-        ClusterSpec clusterSpec = ClusterSpec.sharingMachine(nodes, directory, GrapeCli.class.getName(), syncPolicy);
+        ClusterSpec clusterSpec =
+                ClusterSpec.sharingMachine(nodes, directory, GrapeCli.class.getName(), syncPolicy, List.of());
         try (LocalCluster cluster = LocalCluster.create(clusterSpec, true)) {
             cluster.configure("journal: { back-end: " + backEnd.configName() + " }\n");
             cluster.startAll();

@@ -58,13 +58,13 @@ class CommandsSystemTest {
         assertThat(exitCode).as("%s%n%s", output, err).isEqualTo(ExitCode.OK);
         assertThat(output)
                 .contains("2,500 points acknowledged")
-                .contains("200 exact top-10 searches match a float64 brute-force reference")
+                .contains("50 exact top-10 searches match a float64 brute-force reference")
                 .contains("Nearest to 'king' where length >= 6", "{\"text\":\"prince\",\"length\":6}")
                 .contains("Killed the leader, node 1")
                 .contains("No acknowledged writes were lost.")
                 .contains("sync policy           force")
                 .containsPattern("console at http://\\S+:\\d+/dashboard")
-                .contains("p99.9");
+                .contains("p99", "200 sequential searches");
 
         assertThat(run("status", "--endpoints", endpoint)).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).containsPattern("1\\s+leader").contains(Long.toString(processId));

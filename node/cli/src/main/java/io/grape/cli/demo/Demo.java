@@ -41,9 +41,9 @@ public final class Demo {
     private static final List<String> SAMPLE_WORDS = List.of("king", "paris", "guitar", "seven", "quickly", "grape");
     private static final String SAMPLE_FILTER = "length >= 6 and text starts with 'p'";
     private static final int K = 10;
-    private static final int CHECKED_SEARCHES = 200;
+    private static final int CHECKED_SEARCHES = 50;
     private static final long CHECK_SEED = 42;
-    private static final int MAX_TIMED_SEARCHES = 2000;
+    private static final int TIMED_SEARCHES = 200;
     private static final int WRITES_PER_SECOND = 2000;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
@@ -65,8 +65,9 @@ public final class Demo {
      * @throws IOException if file I/O fails or a node process cannot be started
      */
     public boolean run() throws IOException {
+        List<String> jvmOptions = disablesOptimizingCompiler() ? List.of("-XX:TieredStopAtLevel=1") : List.of();
         ClusterSpec spec = ClusterSpec.sharingMachine(
-                settings.nodes(), settings.directory(), settings.mainClass(), settings.syncPolicy());
+                settings.nodes(), settings.directory(), settings.mainClass(), settings.syncPolicy(), jvmOptions);
         WordVectors words = WordVectors.load(settings.wordFile(), Integer.MAX_VALUE);
         boolean removable = false;
         try (LocalCluster cluster = LocalCluster.create(spec, settings.keepRunning());
@@ -82,6 +83,14 @@ public final class Demo {
             }
         }
         return passed;
+    }
+
+    /**
+     * With less than a processor per node, profiling and C2 compilation cost more time than they save in one demo. Nodes
+     * that keep running afterwards need C2.
+     */
+    private boolean disablesOptimizingCompiler() {
+        return !settings.keepRunning() && Runtime.getRuntime().availableProcessors() < settings.nodes();
     }
 
     private void start(LocalCluster cluster, WordVectors words) throws IOException {
@@ -134,9 +143,8 @@ public final class Demo {
         out.step(3, "Search");
         search(client, collection, words);
         SearchTimer timing = new SearchTimer(client, collection, words);
-        int searches = Math.min(MAX_TIMED_SEARCHES, Math.ceilDiv(words.count(), 10));
-        Histogram linearizable = timing.measure(searches, K, Consistency.LINEARIZABLE);
-        Histogram local = timing.measure(searches, K, Consistency.LOCAL);
+        Histogram linearizable = timing.measure(TIMED_SEARCHES, K, Consistency.LINEARIZABLE);
+        Histogram local = timing.measure(TIMED_SEARCHES, K, Consistency.LOCAL);
 
         out.step(4, "Kill the leader under write load");
         CollectionInfo failover = client.createCollection(FAILOVER_COLLECTION, words.dimension(), Metric.COSINE);
@@ -156,6 +164,10 @@ public final class Demo {
         String syncPolicy = monitor.awaitLeader(TIMEOUT).syncPolicy();
         new DemoReport(cluster.size(), syncPolicy, ingest, words.dimension(), linearizable, local, failoverResult)
                 .print(out);
+        out.line("These timings include JVM warm-up and background indexing, so they are not a benchmark.");
+        if (disablesOptimizingCompiler()) {
+            out.line("To start faster on few processors, the nodes ran without the optimizing compiler and SIMD.");
+        }
     }
 
     private void search(GrapeClient client, CollectionInfo collection, WordVectors words) throws IOException {

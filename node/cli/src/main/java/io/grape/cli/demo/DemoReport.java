@@ -34,10 +34,9 @@ record DemoReport(
     private static String percentiles(Histogram histogram) {
         return String.format(
                 Locale.ROOT,
-                "p50 %.2f ms, p99 %.2f ms, p99.9 %.2f ms (%,d sequential searches)",
+                "p50 %.2f ms, p99 %.2f ms (%,d sequential searches)",
                 histogram.getValueAtPercentile(50) / 1e6,
                 histogram.getValueAtPercentile(99) / 1e6,
-                histogram.getValueAtPercentile(99.9) / 1e6,
                 histogram.getTotalCount());
     }
 

@@ -10,7 +10,7 @@ import org.HdrHistogram.Histogram;
 
 /** Measures the client-side latency of sequential searches. Not thread-safe. */
 final class SearchTimer {
-    private static final int WARMUP_SEARCHES = 200;
+    private static final int WARMUP_SEARCHES = 20;
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final long SEED = 20_000;
 

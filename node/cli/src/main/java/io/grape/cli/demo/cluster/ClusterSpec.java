@@ -45,8 +45,13 @@ public record ClusterSpec(int nodes, Path directory, List<String> program, Strin
         this(nodes, directory, JavaCommand.of(mainClass, jvmOptions), syncPolicy);
     }
 
-    /** Returns a specification whose nodes have this JVM's heap size and divide its processors among themselves. */
-    public static ClusterSpec sharingMachine(int nodes, Path directory, String mainClass, String syncPolicy) {
+    /**
+     * Returns a specification whose nodes have this JVM's heap size and divide its processors among themselves.
+     *
+     * @param jvmOptions additional JVM options
+     */
+    public static ClusterSpec sharingMachine(
+            int nodes, Path directory, String mainClass, String syncPolicy, List<String> jvmOptions) {
         List<String> flags = JavaCommand.inheritableFlags();
         List<String> options = new ArrayList<>(
                 flags.stream().filter(flag -> flag.startsWith("-Xm")).toList());
@@ -56,6 +61,7 @@ public record ClusterSpec(int nodes, Path directory, List<String> program, Strin
         if (processors > MIN_PROCESSORS && flags.stream().noneMatch(flag -> flag.startsWith(PROCESSORS_FLAG))) {
             options.add(PROCESSORS_FLAG + Math.max(MIN_PROCESSORS, processors / Math.max(1, nodes)));
         }
+        options.addAll(jvmOptions);
         return new ClusterSpec(nodes, directory, mainClass, syncPolicy, options);
     }
 }
