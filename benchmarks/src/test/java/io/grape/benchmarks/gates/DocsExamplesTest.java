@@ -14,6 +14,10 @@ import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -21,61 +25,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
-import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every command in the {@code sh} blocks of the README and the docs against a real node. To skip a block,
- * precede it with {@code <!-- not run in the tests: reason -->}.
+ * Runs every {@link DocsExample} of the README and the docs against a real node, and compares its output with the page.
+ * The JDK's HTTP client sends the {@code curl} requests.
  */
 @Tag("extended")
 class DocsExamplesTest {
-    private static final String SKIP_MARKER = "<!-- not run in the tests: ";
     private static final String SAMPLE_DATA = "data/glove-20k.gvec";
+    private static final String HTTP_ADDRESS = "localhost:6333";
     private static final int DIMENSION = 8;
     private static final int ROWS = 200;
 
     @TempDir
     private Path directory;
 
-    private record Example(Path page, String line) {}
-
-    private static List<Example> examples() throws IOException {
-        List<Example> examples = new ArrayList<>();
+    private static List<Path> pages() {
         Path root = Repository.find().root();
         List<Path> pages = new ArrayList<>(List.of(root.resolve("README.md")));
-        try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
-            files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
-        }
-        for (Path page : pages) {
-            boolean inShellBlock = false;
-            boolean isSkipped = false;
-            String previousLine = "";
-            StringBuilder command = new StringBuilder();
-            for (String line : Files.readAllLines(page)) {
-                if (!inShellBlock && line.equals("```sh")) {
-                    inShellBlock = true;
-                    isSkipped = previousLine.startsWith(SKIP_MARKER)
-                            && previousLine.length() > SKIP_MARKER.length() + "-->".length();
-                } else if (inShellBlock && line.startsWith("```")) {
-                    inShellBlock = false;
-                    assertThat(command).as("unfinished command in %s", page).isEmpty();
-                } else if (inShellBlock && !isSkipped && !line.isBlank()) {
-                    command.append(line).append('\n');
-                    if (!line.endsWith("\\") && ShellWords.split(command.toString()) != null) {
-                        examples.add(new Example(root.relativize(page), command.toString()));
-                        command.setLength(0);
-                    }
-                }
-                previousLine = line;
-            }
-        }
-        return examples;
+        pages.addAll(Repository.files(root.resolve("docs"), ".md"));
+        return pages;
     }
 
     /** Returns a file in NPY format 1.0: magic, version, header length, header and rows. */
@@ -118,9 +94,9 @@ class DocsExamplesTest {
                 : argument;
     }
 
-    private List<String> arguments(String line, String endpoint) {
-        List<String> arguments = Objects.requireNonNull(ShellWords.split(line));
-        assertThat(arguments.removeFirst()).as(line).isIn("grape", "./grape");
+    private String runGrape(List<String> words, String endpoint) {
+        List<String> arguments = new ArrayList<>(words);
+        assertThat(arguments.removeFirst()).as("%s", words).isIn("grape", "./grape");
         arguments.replaceAll(this::resolveFile);
         int optionIndex = Math.max(arguments.indexOf("--endpoints"), arguments.indexOf("-e"));
         if (optionIndex >= 0) {
@@ -128,38 +104,91 @@ class DocsExamplesTest {
         } else {
             arguments.addAll(List.of("--endpoints", endpoint));
         }
-        return arguments;
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int exitCode = GrapeCli.run(writer, writer, arguments.toArray(String[]::new));
+        assertThat(exitCode).as("%s%n%s", words, output).isZero();
+        assertThat(output.toString()).as("%s", words).doesNotContainPattern("^(0 hits|(Updated|Deleted) 0 )");
+        return output.toString().replace(directory + "/", "");
+    }
+
+    /** Sends the request of {@code curl [-X METHOD] URL [-d BODY]}, and returns the body of the response. */
+    private static String runCurl(List<String> words, HttpClient http, String baseUrl)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder();
+        String method = words.contains("-d") ? "POST" : "GET";
+        String body = "";
+        for (Iterator<String> arguments = words.listIterator(1); arguments.hasNext(); ) {
+            String argument = arguments.next();
+            switch (argument) {
+                case "-X" -> method = arguments.next();
+                case "-d" -> {
+                    body = arguments.next();
+                    request.header("Content-Type", "application/x-www-form-urlencoded");
+                }
+                default -> {
+                    assertThat(argument).as("%s", words).startsWith(HTTP_ADDRESS);
+                    request.uri(URI.create(argument.replace(HTTP_ADDRESS, baseUrl)));
+                }
+            }
+        }
+        request.method(method, HttpRequest.BodyPublishers.ofString(body)).version(HttpClient.Version.HTTP_1_1);
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as("%s%n%s", words, response.body()).isEqualTo(200);
+        return response.body();
     }
 
     @Test
-    void documentedCommandsSucceed() throws IOException {
+    void shownOutputMustMatchExceptForVariableNumbers() {
+        DocsExample example = DocsExample.parse("""
+                ```sh
+                grape search
+                ```
+
+                ```text
+                2 hits in 1.5 ms
+                0.987654  Dune ...
+                ```
+                """).getFirst();
+
+        assertThat(example.agreesWith("2 hits in 20 ms 0.987655 Dune 0.5 Emma")).isTrue();
+        assertThat(example.agreesWith("3 hits in 1.5 ms 0.987654 Dune")).isFalse();
+        assertThat(example.agreesWith("2 hits in 1.5 ms 0.986654 Dune")).isFalse();
+        assertThat(example.agreesWith("2 hits in 1.5 ms 0.987654 Emma")).isFalse();
+    }
+
+    @Test
+    void documentedCommandsSucceedWithTheShownOutput() throws IOException, InterruptedException {
         Files.write(directory.resolve("words.npy"), npy());
         Files.createDirectory(directory.resolve("data"));
         Files.copy(Repository.find().root().resolve(SAMPLE_DATA), directory.resolve(SAMPLE_DATA));
-        List<Example> examples = examples();
-        assertThat(examples).hasSizeGreaterThan(10);
         ClusterSpec spec = new ClusterSpec(
                 1,
                 directory.resolve("cluster"),
                 GrapeCli.class.getName(),
                 "force",
                 List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        try (LocalCluster cluster = LocalCluster.create(spec, false)) {
+        try (LocalCluster cluster = LocalCluster.create(spec, false);
+                HttpClient http = HttpClient.newHttpClient()) {
             cluster.startAll();
             String endpoint = cluster.endpoint(1);
             createSampleCollection(endpoint);
-            // Run ingest commands first, because the others query their data. An import may run more than once.
-            List<Example> ordered = new ArrayList<>(examples);
-            ordered.sort((a, b) ->
-                    Boolean.compare(b.line().contains(" ingest "), a.line().contains(" ingest ")));
-            for (Example example : ordered) {
-                StringWriter output = new StringWriter();
-                PrintWriter writer = new PrintWriter(output, true);
-                int exitCode = GrapeCli.run(
-                        writer, writer, arguments(example.line(), endpoint).toArray(String[]::new));
-                assertThat(exitCode).as("%s%n%s", example, output).isZero();
-                assertThat(output.toString()).as("%s", example).doesNotContainPattern("^(0 hits|(Updated|Deleted) 0 )");
+            cluster.awaitGateways(Duration.ofSeconds(60));
+            SoftAssertions softly = new SoftAssertions();
+            int shownOutputs = 0;
+            for (Path page : pages()) {
+                for (DocsExample example : DocsExample.parse(Files.readString(page))) {
+                    String output = example.words().getFirst().equals("curl")
+                            ? runCurl(example.words(), http, cluster.httpUrl(1))
+                            : runGrape(example.words(), endpoint);
+                    softly.assertThat(output).as("%s: %s", page, example).matches(example::agreesWith);
+                    if (example.shownOutput() != null) {
+                        shownOutputs++;
+                    }
+                }
             }
+            softly.assertAll();
+            assertThat(shownOutputs).isGreaterThan(10);
         }
     }
 }
