@@ -6,7 +6,7 @@
 
     <groupId>io.grape</groupId>
     <artifactId>grape</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Grape</name>
     <description>A replicated, sharded vector store for the JVM</description>

@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.grape</groupId>
         <artifactId>grape-node</artifactId>
-        <version>0.3.0</version>
+        <version>0.4.0-SNAPSHOT</version>
     </parent>
     <artifactId>grape-runtime</artifactId>
     <name>Grape runtime</name>
