@@ -40,10 +40,10 @@ log=$here/verify.log
 summarize() {
     while IFS= read -r line; do
         case $line in
-            *"Failures: 0, Errors: 0"*" -- in "*) continue ;;
+            *"Failures: 0, Errors: 0"*" -- in "* | *"[INFO] Tests run: 0,"*) continue ;;
             *"[INFO] Building Grape"* | *"[INFO] Tests run:"*) ;;
             *"[INFO] BUILD "* | *"[INFO] Total time:"*) ;;
-            *"[INFO]"* | *"Using incubator modules"* | *"SLF4J(W)"*) continue ;;
+            *"[INFO]"* | *"Using incubator modules"* | *"using incubating module"* | *"SLF4J(W)"*) continue ;;
         esac
         printf '%s\n' "$line"
     done

@@ -72,7 +72,6 @@
         <icu.version>77.1</icu.version>
         <jts.version>1.20.0</jts.version>
         <jvector.version>4.0.2</jvector.version>
-        <postgresql.version>42.7.15</postgresql.version>
         <pgvector.version>0.1.6</pgvector.version>
         <jedis.version>7.5.3</jedis.version>
         <xchart.version>3.8.8</xchart.version>
@@ -170,7 +169,6 @@
             <!-- Libraries that the benchmarks compare Grape with. No other module may depend on them. -->
             <dependency><groupId>io.github.jbellis</groupId><artifactId>jvector</artifactId><version>${jvector.version}</version></dependency>
             <!-- Clients for the database servers that the benchmarks compare Grape with. -->
-            <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
             <dependency><groupId>com.pgvector</groupId><artifactId>pgvector</artifactId><version>${pgvector.version}</version></dependency>
             <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>${jedis.version}</version></dependency>
             <!-- The charts of the benchmarks, and their SVG output. -->
@@ -323,6 +321,7 @@
                         <parameters>true</parameters>
                         <compilerArgs>
                             <arg>--add-modules=jdk.incubator.vector</arg>
+                            <arg>-Xlint:-incubating</arg>
                             <!-- The -J options apply when a toolchain forks javac; .mvn/jvm.config covers the in-process compiler. -->
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>

@@ -1,6 +1,5 @@
 package io.grape.client;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.client.ClientFixture.WORDS;
 import static io.grape.client.GroupFrames.TWO_GROUP_TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +34,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.NoOpIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the callback API and its polling thread's work on one thread, against an in-memory node with two groups. */

@@ -1,6 +1,5 @@
 package io.grape.client;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,6 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how updates are divided, ordered and reported, against a scripted node with two groups. */

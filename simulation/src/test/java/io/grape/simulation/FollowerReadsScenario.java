@@ -1,12 +1,12 @@
 package io.grape.simulation;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.node.Defect;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks reads on followers among the seeded faults and migrations. {@link RepairScenario} adds repairs. */

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Migrates shards under all kinds of seeded faults while clients upsert, compare-and-set, delete, get and search.
  */
+@Tag("extended")
 class MigrationScenario {
     @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, {3} migrations, {4} seeds")
     @CsvSource({"3, 2, 4, 6, 25", "3, 3, 64, 6, 15", "5, 5, 1024, 8, 6"})
@@ -58,7 +59,6 @@ class MigrationScenario {
     }
 
     @Test
-    @Tag("extended")
     void twoNodesJoinAndOneLeavesDuringMigrations() {
         int shards = 64;
         SimulationConfig config = SimulationConfig.of(5).withGroups(5).withMigrations(1, shards);

@@ -1,8 +1,8 @@
 package io.grape.simulation;
 
-import io.grape.platform.testing.TestScale;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.TestScale;
 import io.grape.simulation.fault.Fault;
 import io.grape.simulation.fault.Fault.AtReplicaStep;
 import io.grape.simulation.fault.Fault.MoveReplica;

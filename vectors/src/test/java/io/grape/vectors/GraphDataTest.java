@@ -1,6 +1,5 @@
 package io.grape.vectors;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

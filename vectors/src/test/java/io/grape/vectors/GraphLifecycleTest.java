@@ -19,12 +19,14 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Random;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests graph maintenance under overwrites and deletes, and reopening of a persisted graph. */
+@Tag("extended")
 class GraphLifecycleTest {
     private static final int DIMENSION = 16;
     /** Increase for a long-running churn test. */

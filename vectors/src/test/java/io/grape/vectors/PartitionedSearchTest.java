@@ -1,6 +1,5 @@
 package io.grape.vectors;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.grape.vectors.query.SearchParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,9 +1,9 @@
 package io.grape.benchmarks.harness;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.benchmarks.cli.BenchmarkCommands;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

@@ -1,6 +1,5 @@
 package io.grape.testbed;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendEntriesEncoder;
@@ -8,6 +7,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,6 +1,5 @@
 package io.grape.client.session;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.Request;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Verifies that, under network and node faults, each request completes exactly once and every successful write is

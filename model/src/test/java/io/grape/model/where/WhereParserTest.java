@@ -1,8 +1,8 @@
 package io.grape.model.where;
 
-import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.filter.Filter.not;
+import static io.grape.platform.testing.TestScale.scaled;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,5 @@
 package io.grape.backup;
 
-import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,6 +38,7 @@ import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.node.EmbeddedGrape;
 import io.grape.node.GrapeNode;
+import io.grape.node.TestNode;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
@@ -76,6 +76,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups on two nodes, neither of which holds every group. */
+@Tag("extended")
 class BackupTest {
     private static final int CHUNK_BYTES = 16 << 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -203,7 +204,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void shardKeysSurviveUnderAnotherNameAndShardCount(@TempDir Path data) {
         CollectionClient tenants = client.on(client.createCollection(
                 "tenants", CollectionSchema.of(16, Metric.DOT).sharding(Sharding.BY_KEY)));
@@ -242,7 +242,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void laterBackupsStoreOnlyChangesAndSurvivePruning() throws IOException {
         CollectionClient points = fill("points", 0, 3000);
         Manifest first = backUp();
@@ -270,7 +269,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void newEmptyClusterDisplacesNoBackupOfAnother(@TempDir Path data) throws IOException {
         Path release020 = Path.of("../../tools/backup/src/test/resources/backup-v1");
         try (Stream<Path> files = Files.walk(release020)) {
@@ -313,7 +311,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void migrationsAndWritesLoseNothing() {
         CollectionClient points = fill("points", 0, 3000);
         List<Point> before = contents("points");
@@ -326,7 +323,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void concurrentBackupsEachContainAPrefixOfCausallyOrderedWrites() {
         CollectionClient points = fill("points", 0, 1009);
         AtomicInteger acknowledged = new AtomicInteger();
@@ -391,7 +387,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void copyContinuesFromThePinOfANewLeader(@TempDir Path data) throws IOException {
         List<String> endpoints =
                 Stream.generate(() -> "localhost:" + TestPorts.free()).limit(3).toList();
@@ -465,7 +460,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void lostPinRestartsTheBackup() {
         fill("first", 0, 1);
         fill("points", 0, 50);
@@ -520,7 +514,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("extended")
     void restoreContinuesAfterATimeout() {
         fill("points", 0, 50);
         Manifest manifest = backUp();

@@ -1,7 +1,5 @@
 package io.grape.cli;
 
-import org.junit.jupiter.api.Tag;
-import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.bulk.PointBatch;
@@ -9,6 +7,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.Metric;
 import io.grape.node.EmbeddedGrape;
+import io.grape.node.TestNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,6 +18,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Damages each kind of file of a single node whose log is trimmed. The node must serve exactly the right data, or fail
  * with a command that salvages it. {@code -Dgrape.test.seed=N} selects other files and positions.
  */
+@Tag("extended")
 class FileDamageScenario {
     private static final long SEED = Long.getLong("grape.test.seed", 1);
 
@@ -152,7 +153,6 @@ class FileDamageScenario {
 
     @ParameterizedTest
     @CsvSource({"stopped, JOURNAL, FLIP", "crashed, JOURNAL, DELETE", "crashed, ROWS, TRUNCATE"})
-    @Tag("extended")
     void sampleIsSurvivedOrSalvaged(String template, Kind kind, Damage damage) throws IOException {
         everyDamageIsSurvivedOrSalvaged(template, kind, damage);
     }

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Grows and shrinks clusters with the command lines that an operator uses. */
+@Tag("extended")
 class JoinSystemTest {
     private static final int POINTS = 6000;
 
@@ -57,7 +58,6 @@ class JoinSystemTest {
     }
 
     @Test
-    @Tag("extended")
     void singleNodeGrowsToThreeAndIsReplacedAtItsAddress() throws IOException {
         String seed = startFirst("shards: 16, replace-after-s: 77", "");
         try (GrapeClient client = connect(seed)) {

@@ -1,6 +1,5 @@
 package io.grape.cli;
 
-import io.grape.node.TestNode;
 import static io.grape.model.filter.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +18,7 @@ import io.grape.ingest.IngestResult;
 import io.grape.ingest.format.ReadOptions;
 import io.grape.model.schema.Metric;
 import io.grape.node.EmbeddedGrape;
+import io.grape.node.TestNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;

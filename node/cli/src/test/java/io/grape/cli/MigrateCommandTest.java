@@ -1,6 +1,5 @@
 package io.grape.cli;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,12 +49,14 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies from the Qdrant-compatible APIs of one node to another node. */
+@Tag("extended")
 class MigrateCommandTest {
     @TempDir
     private static Path directory;
@@ -195,7 +196,6 @@ class MigrateCommandTest {
     }
 
     @Test
-    @Tag("extended")
     void resumesAfterTheLastCopiedIdAlthoughTheSourceChanged() {
         CollectionClient large = source.on(source.createCollection("large", 2, Metric.DOT));
         large.upsert(numbered(6000));

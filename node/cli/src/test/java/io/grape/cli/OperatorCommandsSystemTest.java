@@ -1,9 +1,9 @@
 package io.grape.cli;
 
-import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.GrapeNode;
+import io.grape.node.TestNode;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
@@ -14,10 +14,12 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests operator commands against an in-process node, with and without API keys. */
+@Tag("extended")
 class OperatorCommandsSystemTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

@@ -1,12 +1,12 @@
 package io.grape.cli;
 
-import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
 import io.grape.cli.demo.cluster.ClusterRecord;
 import io.grape.model.schema.Metric;
 import io.grape.node.EmbeddedGrape;
+import io.grape.node.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code grape rebalance} against one node with two data groups. */
+@Tag("extended")
 class RebalanceCommandTest {
     private static final int SHARDS = 64;
     private static final int MOVED_SHARDS = 6;

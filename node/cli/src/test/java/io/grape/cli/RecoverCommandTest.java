@@ -1,7 +1,5 @@
 package io.grape.cli;
 
-import org.junit.jupiter.api.Tag;
-import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
@@ -11,6 +9,7 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
+import io.grape.node.TestNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
@@ -26,10 +25,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests recovering a node with a new storage id. */
+@Tag("extended")
 class RecoverCommandTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -86,7 +87,6 @@ class RecoverCommandTest {
     }
 
     @Test
-    @Tag("extended")
     void rejectsRunningNodeAndThenServesAllGroups() throws IOException {
         Path data = directory.resolve("several");
         Path restored = directory.resolve("alone");

@@ -1,6 +1,5 @@
 package io.grape.cli;
 
-import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +18,7 @@ import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
+import io.grape.node.TestNode;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;

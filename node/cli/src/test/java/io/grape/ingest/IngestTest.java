@@ -1,6 +1,5 @@
 package io.grape.ingest;
 
-import io.grape.node.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.ExitCode;
@@ -30,7 +29,7 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.node.GrapeNode;
-import io.grape.node.config.NodeConfig;
+import io.grape.node.TestNode;
 import io.grape.server.TestPorts;
 import io.grape.store.config.NodeLimits;
 import java.io.IOException;

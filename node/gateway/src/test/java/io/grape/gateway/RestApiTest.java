@@ -1,7 +1,7 @@
 package io.grape.gateway;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
+
 import io.grape.model.json.Trees;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +25,6 @@ import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
-import io.grape.server.TestPorts;
 import io.grape.store.testing.TestPayloads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +38,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,8 +53,7 @@ class CollectionOperationsTest {
     static void start() {
         // Creating a collection's files can be slow on a busy disk.
         grape = EmbeddedGrape.start(
-                TestNode.config(directory),
-                client -> client.requestTimeout(Duration.ofSeconds(60)));
+                TestNode.config(directory), client -> client.requestTimeout(Duration.ofSeconds(60)));
     }
 
     @AfterAll

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +24,6 @@ import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
-import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +35,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -148,8 +147,8 @@ class GraphSearchSystemTest {
     }
 
     private GrapeClient start(int groups) {
-        NodeConfig base = TestNode.config(directory)
-                .withGroups(GroupSettings.defaults().withInitialGroups(groups));
+        NodeConfig base =
+                TestNode.config(directory).withGroups(GroupSettings.defaults().withInitialGroups(groups));
         node = GrapeNode.launch(
                 base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.BacklogLimits.DEFAULT)));
         return GrapeClient.connect(ClientConfig.of(node.config().endpoint()));

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
@@ -14,6 +13,7 @@ import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.query.Expression.constant;
 import static io.grape.model.query.Expression.variable;
@@ -45,7 +44,6 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
-import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +57,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;

@@ -223,13 +223,15 @@ class SingleNodeTest {
     @Order(7)
     void startupFailsWhenPortIsInUse() {
         assertRejected(
-                () -> GrapeNode.launch(TestNode.durableConfig(directory.resolve("other"), port)), ErrorCode.PORT_IN_USE);
+                () -> GrapeNode.launch(TestNode.durableConfig(directory.resolve("other"), port)),
+                ErrorCode.PORT_IN_USE);
     }
 
     @Test
     @Order(8)
     void startupFailsWhenDirectoryIsLocked() {
-        assertRejected(() -> GrapeNode.launch(TestNode.durableConfig(directory, TestPorts.free())), ErrorCode.DATA_LOCKED);
+        assertRejected(
+                () -> GrapeNode.launch(TestNode.durableConfig(directory, TestPorts.free())), ErrorCode.DATA_LOCKED);
     }
 
     @Test
@@ -292,7 +294,8 @@ class SingleNodeTest {
         Files.writeString(
                 newer.resolve("node.identity"), DataDirectory.withChecksum("format=99\nnode=0\nincarnation=1\n"));
         assertRejected(
-                () -> GrapeNode.launch(TestNode.durableConfig(newer, TestPorts.free())), ErrorCode.DATA_FORMAT_UNSUPPORTED);
+                () -> GrapeNode.launch(TestNode.durableConfig(newer, TestPorts.free())),
+                ErrorCode.DATA_FORMAT_UNSUPPORTED);
         assertThat(List.of(foreign, newer))
                 .allSatisfy(path -> assertThat(path.resolve("journal")).doesNotExist());
     }

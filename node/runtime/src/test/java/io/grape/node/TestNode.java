@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import io.grape.raft.journal.SyncPolicy;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.node.config.CheckpointSettings;
@@ -8,6 +7,7 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
+import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.TestPorts;
 import io.grape.store.config.NodeLimits;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import io.grape.platform.testing.Wait;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
@@ -13,6 +12,7 @@ import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeTiming;
 import io.grape.node.config.OperationSettings;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.TestPorts;

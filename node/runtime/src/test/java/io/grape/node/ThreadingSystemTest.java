@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -26,10 +25,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes whose thread counts differ from each other and from one start to the next. */
+@Tag("extended")
 class ThreadingSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int POINTS_PER_ROUND = 200;
@@ -71,7 +72,6 @@ class ThreadingSystemTest {
     }
 
     @Test
-    @Tag("extended")
     void stoppedNodeCanBeGarbageCollected() {
         WeakReference<Object> replica;
         try (var nodes =
@@ -91,7 +91,6 @@ class ThreadingSystemTest {
     }
 
     @Test
-    @Tag("extended")
     void singleNodeKeepsItsGroupsUnderAnyThreadCount() {
         GroupSettings twoGroups = GroupSettings.defaults().withInitialGroups(2);
         try (var nodes = new TestNodes(directory, CHECKPOINTS, 1, twoGroups, OperationSettings.embedded())) {
@@ -152,7 +151,6 @@ class ThreadingSystemTest {
     }
 
     @Test
-    @Tag("extended")
     void foundersWithDifferentLayoutsReplicateMigrateAndFailOver() {
         try (var nodes = new TestNodes(
                 directory,

@@ -20,7 +20,9 @@ final class SeededArguments implements ArgumentsProvider, TestExecutionException
     public Stream<Arguments> provideArguments(ParameterDeclarations declarations, ExtensionContext context) {
         Method method = context.getRequiredTestMethod();
         SplittableRandom random = new SplittableRandom(SEED);
-        return IntStream.range(0, TestScale.scaled(method.getAnnotation(SeededTest.class).cases()))
+        return IntStream.range(
+                        0,
+                        TestScale.scaled(method.getAnnotation(SeededTest.class).cases()))
                 .mapToObj(caseIndex -> generate(method.getParameters(), caseIndex, random));
     }
 

@@ -1,6 +1,5 @@
 package io.grape.raft.core;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.grape.raft.core.membership.Membership;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests cluster bootstrap and the handling of wiped or rolled-back nodes, with identity tracking enabled. */

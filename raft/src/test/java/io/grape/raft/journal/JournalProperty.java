@@ -1,6 +1,5 @@
 package io.grape.raft.journal;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks against a model that, after any sequence of operations and process crashes, exactly the flushed state is

@@ -1,6 +1,5 @@
 package io.grape.raft.journal;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
 import static io.grape.raft.journal.Journals.segments;
@@ -21,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,5 @@
 package io.grape.shards.planner;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.SeededTest;
@@ -12,6 +11,7 @@ import io.grape.shards.table.Topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 
 @Tag("extended")
 class PlannerProperty {

@@ -1,6 +1,5 @@
 package io.grape.simulation.linearizability;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Range;
@@ -8,6 +7,7 @@ import io.grape.platform.testing.SeededTest;
 import io.grape.simulation.linearizability.CheckReport.Verdict;
 import io.grape.simulation.linearizability.history.History;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CheckerProperty {

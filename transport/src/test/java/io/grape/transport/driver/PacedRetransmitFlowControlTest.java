@@ -1,6 +1,5 @@
 package io.grape.transport.driver;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.transport.driver.PacedRetransmitFlowControl.INITIAL_CHUNK_BYTES;
 import static io.grape.transport.driver.PacedRetransmitFlowControl.INITIAL_TIMEOUT_NS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PacedRetransmitFlowControlTest {

@@ -49,6 +49,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -267,6 +268,7 @@ abstract class MigrationDriverTest {
     }
 
     @Test
+    @Tag("extended")
     void hundredsOfThousandsOfPointsChangeDuringMigration(@TempDir Path directory) {
         fill(directory, List.of(SHARD), 2_000, 64L << 20);
         driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP);

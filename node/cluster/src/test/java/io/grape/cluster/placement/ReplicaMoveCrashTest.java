@@ -1,6 +1,5 @@
 package io.grape.cluster.placement;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.RaftGroup;
@@ -9,6 +8,7 @@ import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.replicas.ReplicaPlanner;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,5 @@
 package io.grape.store.admission;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

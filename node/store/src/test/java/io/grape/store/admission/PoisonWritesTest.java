@@ -1,6 +1,5 @@
 package io.grape.store.admission;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
@@ -33,6 +32,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,9 +1,9 @@
 package io.grape.store.admission;
 
-import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
+import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.store.admission.LeaderFixture.THREAD;
 import static io.grape.store.admission.LeaderFixture.array;
 import static io.grape.store.admission.LeaderFixture.deleteAny;
@@ -144,10 +144,7 @@ class UpdateLimitsFuzzScenario {
         long seed = Long.getLong("grape.test.seed", 1);
         List<String> command =
                 new ArrayList<>(JavaCommand.of(getClass().getName(), List.of("-Xmx256m", "-XX:TieredStopAtLevel=4")));
-        command.addAll(List.of(
-                directory.toString(),
-                Long.toString(seed),
-                Integer.toString(scaled(20))));
+        command.addAll(List.of(directory.toString(), Long.toString(seed), Integer.toString(scaled(20))));
         Path output = directory.resolve("output");
         Process child = new ProcessBuilder(command)
                 .redirectErrorStream(true)

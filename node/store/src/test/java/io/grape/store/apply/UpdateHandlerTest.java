@@ -1,9 +1,9 @@
 package io.grape.store.apply;
 
-import static io.grape.platform.testing.TestScale.scaled;
 import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
+import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.GrapeException;

@@ -1,6 +1,5 @@
 package io.grape.store.deduplication;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
@@ -19,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that retries, delays and evictions never cause a write to be applied twice or an up-to-date client to be

@@ -1,6 +1,5 @@
 package io.grape.store.stage;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.model.query.Query.Strategy.AVERAGE_VECTOR;
 import static io.grape.model.query.Query.Strategy.BEST_SCORE;
 import static io.grape.model.query.Query.Strategy.SUM_SCORES;
@@ -30,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares rankings by examples with exact results on GloVe vectors, with deleted and unindexed rows. A small {@code ef}
  * keeps the graph cheaper than a scan of so few points.
  */
+@Tag("extended")
 class ExampleRankingTest {
     private static final int DIMENSION = 100;
     private static final int POINTS = 4000;
@@ -211,7 +212,6 @@ class ExampleRankingTest {
     }
 
     @Test
-    @Tag("extended")
     void manyCopiesAreFoundWithoutAScanAfterTheirEdgesAreCut(@TempDir Path directory) {
         try (RankedStore repaired = new RankedStore(directory, DIMENSION, Metric.COSINE)) {
             for (int id = 2 * POINTS - 1; id >= 0; id--) {
@@ -236,7 +236,6 @@ class ExampleRankingTest {
     }
 
     @Test
-    @Tag("extended")
     void targetWithOnlyNegativeCosinesIsScannedFor(@TempDir Path directory) {
         try (RankedStore positive = new RankedStore(directory, 3, Metric.COSINE)) {
             for (int id = 0; id < POINTS; id++) {

@@ -1,6 +1,5 @@
 package io.grape.store.text;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.model.TextAnalysis.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TextAnalyzerTest {

@@ -1,11 +1,11 @@
 package io.grape.shards.migration.group;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationRecord;
 import io.grape.shards.migration.MigrationRecord.State;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
