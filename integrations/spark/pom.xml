@@ -17,6 +17,8 @@
         <!-- One of the test classes is a Spark job. -->
         <maven.compiler.testRelease>17</maven.compiler.testRelease>
         <spark.version>4.3.0</spark.version>
+        <!-- integrations/run names its tests, which would otherwise turn coverage off. -->
+        <jacoco.skip>${skipTests}</jacoco.skip>
     </properties>
     <dependencyManagement>
         <dependencies>
