@@ -23,6 +23,7 @@ class OlderDirectoryTest {
             "serve --data DIR",
             "serve --data DIR --join localhost:1",
             "serve --data DIR --moved-from localhost:1",
+            "cluster start --directory DIR/../..",
             "recover DIR --data DIR.recovered",
             "checkpoint verify DIR",
             "journal inspect DIR",
@@ -36,7 +37,7 @@ class OlderDirectoryTest {
                 "format=5\nsecure=1\nnode=0\ndisk=260314772232986358\nincarnation=2\nshards=16\ngroups=2\ncrc=4143030303\n"
             })
     void everyEntryPointRefusesItAndModifiesNothing(String identity, @TempDir Path parent) throws IOException {
-        Path data = parent.resolve("data");
+        Path data = parent.resolve("node-1/data");
         Path journal = Files.createDirectories(data.resolve("journal"));
         Path identityFile = Files.writeString(data.resolve("node.identity"), identity);
 
@@ -54,7 +55,7 @@ class OlderDirectoryTest {
         }
 
         try (Stream<Path> files = Files.walk(parent)) {
-            assertThat(files).containsExactlyInAnyOrder(parent, data, journal, identityFile);
+            assertThat(files).containsExactlyInAnyOrder(parent, data.getParent(), data, journal, identityFile);
         }
         assertThat(identityFile).content().isEqualTo(identity);
     }

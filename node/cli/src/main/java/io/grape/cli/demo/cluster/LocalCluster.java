@@ -102,9 +102,9 @@ public final class LocalCluster implements AutoCloseable {
                     "--parent-pid", Long.toString(ProcessHandle.current().pid())));
         }
         NodeProcess process = new NodeProcess(nodeId, directory, command);
-        Files.writeString(NodeProcess.configFile(directory), configuration(nodeId, process.dataDirectory()));
         // A restarted cluster has new ports, which every member finds in its configuration.
         EndpointGuard.release(process.dataDirectory());
+        Files.writeString(NodeProcess.configFile(directory), configuration(nodeId, process.dataDirectory()));
         return process;
     }
 
