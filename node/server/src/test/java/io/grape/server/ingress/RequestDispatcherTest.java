@@ -81,6 +81,7 @@ class RequestDispatcherTest {
 
     private boolean isSameConnection = true;
     private long openedSessionId;
+    private String lastErrorText = "";
     private final List<ErrorCode> errors = new ArrayList<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -139,9 +140,9 @@ class RequestDispatcherTest {
         public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
             var decoder = new MessageHeaderDecoder().wrap(buffer, offset);
             if (decoder.templateId() == ErrorReplyDecoder.TEMPLATE_ID) {
-                errors.add(new ErrorReplyDecoder()
-                        .wrapAndApplyHeader(buffer, offset, decoder)
-                        .code());
+                var reply = new ErrorReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder);
+                errors.add(reply.code());
+                lastErrorText = reply.text();
             } else if (decoder.templateId() == SessionEventDecoder.TEMPLATE_ID) {
                 var event = new SessionEventDecoder().wrapAndApplyHeader(buffer, offset, decoder);
                 openedSessionId = event.sessionId();
@@ -277,6 +278,10 @@ class RequestDispatcherTest {
         request.run();
 
         assertThat(errors).containsExactly(ErrorCode.BACK_PRESSURE, ErrorCode.UNSUPPORTED_VERSION);
+        assertThat(lastErrorText)
+                .contains(
+                        "requires feature version " + FeatureVersion.BASELINE + ", but version " + lower + " is active",
+                        "upgrade or remove nodes [0]");
     }
 
     @Test
