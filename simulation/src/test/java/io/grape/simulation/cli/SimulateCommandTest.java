@@ -3,12 +3,17 @@ package io.grape.simulation.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.ExitCode;
+import io.grape.simulation.Simulation;
+import io.grape.simulation.SimulationConfig;
+import io.grape.simulation.check.Violation;
+import io.grape.simulation.node.Defect;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +67,22 @@ class SimulateCommandTest {
     @Test
     @Tag("extended")
     void failurePrintsMinimizedScriptAndReproductionCommand() throws IOException {
-        assertThat(run("--defect", "DISK_IGNORES_SYNC", "--from", "4", "--seeds", "10", "--groups", "1"))
+        // Which check notices the defect first depends on the schedule, and any change of the messages alters that.
+        Simulation simulation = new Simulation(SimulationConfig.of(3).with(Defect.DISK_IGNORES_SYNC));
+        long first = LongStream.rangeClosed(1, 20)
+                .filter(seed -> simulation.run(seed).violation() instanceof Violation violation
+                        && violation.invariant() == Violation.Invariant.SYNCED_IS_DURABLE)
+                .findFirst()
+                .orElseThrow();
+        assertThat(run(
+                        "--defect",
+                        "DISK_IGNORES_SYNC",
+                        "--from",
+                        Long.toString(first),
+                        "--seeds",
+                        "10",
+                        "--groups",
+                        "1"))
                 .isEqualTo(ExitCode.CHECK_FAILED);
         String text = out.toString();
         assertThat(text)
