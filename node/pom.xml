@@ -29,5 +29,29 @@
                 <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
             </dependencies>
         </profile>
+        <profile>
+            <id>slow</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <!-- Repeats the tests tagged "dedicated" with two pipelines on their own threads, C2 and SIMD. -->
+                                <id>dedicated</id>
+                                <phase>integration-test</phase>
+                                <goals><goal>test</goal></goals>
+                                <configuration>
+                                    <argLine>${grape.test.flags} -XX:ActiveProcessorCount=8 -Dgrape.threading=dedicated</argLine>
+                                    <groups>dedicated</groups>
+                                    <reportNameSuffix>dedicated</reportNameSuffix>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 </project>

@@ -45,5 +45,12 @@
                 <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
             </dependencies>
         </profile>
+        <profile>
+            <id>slow</id>
+            <properties>
+                <!-- Long simulations repay the cost of C2. -->
+                <grape.test.jit/>
+            </properties>
+        </profile>
     </profiles>
 </project>

@@ -37,6 +37,7 @@ class KillEachNodeSystemTest {
     private Path directory;
 
     @Test
+    @Tag("dedicated")
     void writesContinueAfterTheLeaderIsKilled() throws IOException {
         try (CrashTestCluster cluster =
                         CrashTestCluster.start(directory, "kills", TIMEOUT, REQUEST_TIMEOUT, "; seed " + seed);
