@@ -54,8 +54,8 @@ public final class BulkClient {
     }
 
     /**
-     * Pins all collections at one instant during this call. Writes wait meanwhile, for at most two seconds. Needs feature
-     * version 3 and a key that covers all collections.
+     * Pins all collections at one instant during this call. Writes wait meanwhile, for at most two seconds. Needs a
+     * key that covers all collections.
      *
      * @throws io.grape.codecs.GrapeException with {@code COMPACTED} if a hold ended early; try again after a pause
      */

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 public final class UpdateReader {
     private byte[] scratch = {};
 
-    /** Decodes a body under the feature version at its entry's index. The result does not refer to the buffer. */
+    /** Decodes a body. The result does not refer to the buffer. */
     public List<Update> read(DirectBuffer body) {
         if (scratch.length == 0) {
             scratch = new byte[MessageLimits.PART_BYTES];
