@@ -17,7 +17,7 @@
         <!-- One of the test classes is a Spark job. -->
         <maven.compiler.testRelease>17</maven.compiler.testRelease>
         <spark.version>4.3.0</spark.version>
-        <!-- integrations/run names its tests, which would otherwise turn coverage off. -->
+        <!-- integrations/run names its tests, which would otherwise turn coverage off. For a single test, pass -Djacoco.skip. -->
         <jacoco.skip>${skipTests}</jacoco.skip>
     </properties>
     <dependencyManagement>
@@ -141,6 +141,7 @@
                 <executions>
                     <execution>
                         <id>check</id>
+                        <phase>test</phase>
                         <goals><goal>report</goal><goal>check</goal></goals>
                         <configuration>
                             <dataFile>${project.build.directory}/jacoco-quick.exec</dataFile>
