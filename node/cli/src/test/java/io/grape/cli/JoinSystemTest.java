@@ -151,9 +151,13 @@ class JoinSystemTest {
 
     @Test
     @Tag("slow")
-    void threeNodesGrowToSixAndShrinkToFourUnderLoad() {
-        String seed =
-                serve("0", "--data @0 --zone a --port " + TestPorts.free()).endpoint();
+    void threeNodesGrowToSixAndShrinkToFourUnderLoad() throws IOException {
+        // Cutovers pause for clients, so six busy nodes on two cores move only about three shards per second.
+        String founder =
+                "data: {directory: '0'}\ncluster: {shards: 128, members: [{id: 0, endpoint: 'localhost:%d'}]}\n"
+                        .formatted(TestPorts.free());
+        Path founderFile = Files.writeString(directory.resolve("0.yaml"), founder + "node: {zone: a}");
+        String seed = serve("0", "--config @0.yaml").endpoint();
         try (GrapeClient client = connect(seed)) {
             joinInZones(seed, "a", "b");
             awaitBalanced(client, 3);
@@ -172,8 +176,10 @@ class JoinSystemTest {
                             .containsExactly(0, 1, 2));
 
             // Unequal zones cannot hold equal shares, so the nodes restart without them.
+            Files.writeString(founderFile, founder);
             for (String name : List.copyOf(running.keySet())) {
-                serve(name, "--data @" + name + " --port " + stop(name).port());
+                int port = stop(name).port();
+                serve(name, name.equals("0") ? "--config @0.yaml" : "--data @" + name + " --port " + port);
                 awaitBalanced(client, 6);
             }
             for (String name : List.of("4", "1")) {
