@@ -165,6 +165,7 @@
             <validValue name="POSITION_NOT_REACHED" description="The replica did not apply the requested position in time">6</validValue>
             <validValue name="LEADERSHIP_LOST" description="Leadership was lost before the commit; the outcome is unknown">7</validValue>
             <validValue name="QUARANTINED" description="The replica has found corruption and no longer serves requests">8</validValue>
+            <validValue name="NO_QUORUM" description="The gateway's node has reached no quorum of the group for five seconds">9</validValue>
             <validValue name="SESSION_UNKNOWN" description="The session is not open on this node">20</validValue>
             <validValue name="SESSION_LIMIT" description="The node has reached its session limit">21</validValue>
             <validValue name="AUTHENTICATION_FAILED" description="The credentials are missing or invalid">22</validValue>
@@ -866,6 +867,13 @@
         <field name="groupId" id="2" type="int32" description="Group that the sender leads"/>
         <field name="collectionId" id="3" type="int32" description="Collection id"/>
         <data name="fields" id="4" type="varDataEncoding" description="Paths and types; see FieldListCodec"/>
+    </sbe:message>
+    <sbe:message name="LinkReport" id="452" description="Peer message: the nodes that the sender hears; sent four times per election timeout">
+        <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
+        <group name="peers" id="2" dimensionType="groupSizeEncoding" description="Replaces the sender's previous report">
+            <field name="nodeId" id="3" type="int32" description="Node id"/>
+            <field name="isHeard" id="4" type="BooleanType" description="Whether a message from it arrived within the last election timeout"/>
+        </group>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>

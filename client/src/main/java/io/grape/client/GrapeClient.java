@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe client for a Grape cluster. It owns a polling thread and network resources, so create one, share it,
@@ -301,6 +303,16 @@ public final class GrapeClient implements AutoCloseable {
      */
     public int connectedNodeId() {
         return core.connectedNodeId();
+    }
+
+    /**
+     * Lets a client inside a node use that node's knowledge of quorums. A request that needs a leader and finds none then
+     * fails with {@code NO_QUORUM}, instead of waiting for its deadline. Applies to all views of this client.
+     *
+     * @param reasonByGroup returns the error message for a group id, or null to keep waiting; must not block
+     */
+    public void failWithoutQuorum(IntFunction<@Nullable String> reasonByGroup) {
+        core.failWithoutQuorum(reasonByGroup);
     }
 
     /** Returns the configured or generated id that the cluster uses to deduplicate this client's writes. */

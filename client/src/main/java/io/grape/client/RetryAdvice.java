@@ -56,7 +56,7 @@ public enum RetryAdvice {
      */
     public static RetryAdvice of(ErrorCode code) {
         return switch (code) {
-            case NOT_LEADER, QUARANTINED, NOT_OWNER, NODE_STOPPING, SESSION_UNKNOWN -> ANOTHER_NODE;
+            case NOT_LEADER, NO_QUORUM, QUARANTINED, NOT_OWNER, NODE_STOPPING, SESSION_UNKNOWN -> ANOTHER_NODE;
             case BACK_PRESSURE, MIGRATING, POSITION_NOT_REACHED, SESSION_LIMIT, RATE_LIMITED -> LATER;
             case LEADERSHIP_LOST, TIMED_OUT -> SAME_SEQUENCE;
             case SESSION_EXPIRED -> READ_BACK;

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -327,6 +328,19 @@ final class SimCluster implements AutoCloseable {
     /** Runs steps until virtual time reaches {@code endNs}. */
     void runUntil(long endNs) {
         while (clock.nanoTime() < endNs) {
+            step();
+        }
+    }
+
+    /** Runs steps until a condition holds, and reports a liveness violation if that takes too long. */
+    void await(String description, long timeoutNs, BooleanSupplier condition) {
+        long deadlineNs = nowNs() + timeoutNs;
+        while (!condition.getAsBoolean()) {
+            if (nowNs() > deadlineNs) {
+                throw new Violation(
+                        Violation.Invariant.LIVENESS,
+                        "timed out after " + timeoutNs / MS + " ms waiting for " + description + describeUnsettled());
+            }
             step();
         }
     }

@@ -145,6 +145,19 @@ public final class Simulation {
                 cluster -> new CrashPointSweep(cluster, config, random).run(progress));
     }
 
+    /**
+     * Runs a seed that cuts one link and requires progress while it stays cut. Needs automatic placement with three
+     * replicas, and one client per node.
+     */
+    public RunResult runWithBrokenLink(long seed, int from, int to, boolean bothDirections) {
+        SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + MIGRATION_STREAM);
+        return run(
+                seed,
+                FaultScript.EMPTY,
+                false,
+                cluster -> new BrokenLinkCheck(cluster, config, random).run(from, to, bothDirections));
+    }
+
     private RunResult run(long seed, FaultScript script, boolean isTraced, Consumer<SimCluster> faults) {
         SimCluster cluster = new SimCluster(config, seed, script, isTraced, ReplicaTracer.NONE);
         Violation violation = null;
@@ -220,16 +233,7 @@ public final class Simulation {
     }
 
     private static void await(SimCluster cluster, String description, long timeoutNs, BooleanSupplier condition) {
-        long deadlineNs = cluster.nowNs() + timeoutNs;
-        while (!condition.getAsBoolean()) {
-            if (cluster.nowNs() > deadlineNs) {
-                throw new Violation(
-                        Violation.Invariant.LIVENESS,
-                        "timed out after " + timeoutNs / MS + " ms waiting for " + description
-                                + " in the healed cluster" + cluster.describeUnsettled());
-            }
-            cluster.step();
-        }
+        cluster.await(description + " in the healed cluster", timeoutNs, condition);
     }
 
     private static void checkHistory(SimCluster cluster) {

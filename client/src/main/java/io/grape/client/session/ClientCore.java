@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
@@ -83,6 +84,11 @@ public final class ClientCore implements AutoCloseable {
                 failure -> LOG.error("Error on the client polling thread: {}", failure.getMessage(), failure),
                 null,
                 agent);
+    }
+
+    /** See {@link io.grape.client.GrapeClient#failWithoutQuorum}. */
+    public void failWithoutQuorum(IntFunction<@Nullable String> reasonByGroup) {
+        requests.missingQuorum(reasonByGroup);
     }
 
     /** Starts the polling thread. */

@@ -7,6 +7,7 @@ import io.grape.platform.HotPath;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class RequestTracker implements SessionPool.Listener {
     private int readyResends;
     private int readyReads;
     private long nowNs;
+    private volatile IntFunction<@Nullable String> missingQuorum = _ -> null;
     private final KnownIndexes knownIndexes = new KnownIndexes();
     private final RetryBudget retryBudget = new RetryBudget();
     private final SlotRouter slotRouter;
@@ -515,9 +517,23 @@ final class RequestTracker implements SessionPool.Listener {
         } else if (slot.target == RequestSlot.LEADER) {
             if (sessions.leader(slot.groupId) == null) {
                 sessions.probeLeaders(nowNs);
+                failIfQuorumIsMissing(slot);
             }
         } else if (slot.target >= 0 && !sessions.isKnown(slot.target)) {
             fail(slot, ErrorCode.INVALID_CONFIGURATION, notMemberMessage(slot));
+        }
+    }
+
+    /** See {@link io.grape.client.GrapeClient#failWithoutQuorum}. Thread-safe. */
+    void missingQuorum(IntFunction<@Nullable String> reasonByGroup) {
+        missingQuorum = reasonByGroup;
+    }
+
+    private void failIfQuorumIsMissing(RequestSlot slot) {
+        // The probes may still find a leader that has just been elected.
+        String reason = nowNs - slot.startNs < PROBE_AFTER_NS ? null : missingQuorum.apply(slot.groupId);
+        if (reason != null) {
+            fail(slot, ErrorCode.NO_QUORUM, rejectionMessage(reason, slot.isWrite && slot.isUncertain));
         }
     }
 

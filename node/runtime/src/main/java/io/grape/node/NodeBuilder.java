@@ -300,6 +300,7 @@ final class NodeBuilder {
                 probes,
                 admissionCycles,
                 agents.monitoring().monitor().peers()::suspected,
+                agents.links(),
                 agents.health()::isUndecided,
                 telemetry.budget().disk(),
                 config.limits());

@@ -51,6 +51,11 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     }
 
     @Override
+    public @Nullable String missingQuorum(int groupId) {
+        return healthMonitor.missingQuorum(groupId);
+    }
+
+    @Override
     public ShardHealth health(int shard, Health health) {
         return health.ofShardsIn(table().groupOf(shard)).worse(migrationHealth(shard));
     }

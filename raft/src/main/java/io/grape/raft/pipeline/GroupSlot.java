@@ -20,6 +20,7 @@ public final class GroupSlot implements ReadGate {
     final GroupLog log;
     int preferredLeader = RaftGroup.NO_NODE;
     long leaderSinceNs;
+    long nextYieldNs;
     boolean wasLeader;
     boolean isHibernatingLeader;
 

@@ -5,6 +5,7 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.Role;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Balances leaders across nodes by transferring each group's leadership to its preferred node, once that node is
@@ -16,6 +17,9 @@ import java.util.function.BooleanSupplier;
  * <p>A restarted node reports itself as lagging until it has warmed up, but for at most five minutes. Otherwise,
  * under sustained load, it might never regain its share of leaderships.
  *
+ * <p>Connectivity overrides the preference. A leader at one end of a broken link keeps its quorum, but the node at the other
+ * end can neither follow it nor forward requests to it. It therefore yields to a voter with fewer broken links.
+ *
  * <p>Confined to the pipeline thread. Does not allocate.
  */
 public final class LeaderPlacement {
@@ -24,9 +28,13 @@ public final class LeaderPlacement {
 
     private static final long MAX_WARMUP_NS = TimeUnit.MINUTES.toNanos(5);
 
+    /** Election timeouts between attempts to yield, because a transfer that fails blocks writes for one. */
+    private static final int YIELD_RETRY_TIMEOUTS = 5;
+
     private final GroupTable groups;
     private final long startNs;
     private long nextCheckNs;
+    private IntUnaryOperator brokenLinks = _ -> 0;
     private volatile BooleanSupplier warmCheck = () -> true;
 
     LeaderPlacement(GroupTable groups, long nowNs) {
@@ -56,6 +64,12 @@ public final class LeaderPlacement {
         warmCheck = isWarm;
     }
 
+    /** Sets the function from a node id to the number of its broken links. The next duty cycle acts on it. */
+    public void setBrokenLinks(IntUnaryOperator countByNode) {
+        brokenLinks = countByNode;
+        nextCheckNs -= INTERVAL_NS;
+    }
+
     /** Returns whether this node is ready to receive leadership transfers. */
     @HotPath
     boolean isWarm(long nowNs) {
@@ -75,18 +89,55 @@ public final class LeaderPlacement {
             boolean isLeader = group.role() == Role.LEADER;
             if (isLeader && !state.wasLeader) {
                 state.leaderSinceNs = nowNs;
+                state.nextYieldNs = nowNs;
             }
             state.wasLeader = isLeader;
-            int target = state.preferredLeader;
-            boolean shouldTransfer = isLeader
-                    && target != RaftGroup.NO_NODE
-                    && target != groups.nodeId()
-                    && nowNs - state.leaderSinceNs >= MIN_LEADER_TENURE_NS
+            if (isLeader
                     && !group.isTransferring()
-                    && group.isReadyForTransfer(target, nowNs);
-            if (shouldTransfer && group.transferLeadership(target, nowNs)) {
+                    && (yieldToBetterConnected(state, nowNs) || transferToPreferred(state, nowNs))) {
                 dirty.add(slot);
             }
         }
+    }
+
+    @HotPath
+    private boolean transferToPreferred(GroupSlot state, long nowNs) {
+        int target = state.preferredLeader;
+        return target != RaftGroup.NO_NODE
+                && target != groups.nodeId()
+                && nowNs - state.leaderSinceNs >= MIN_LEADER_TENURE_NS
+                && brokenLinks.applyAsInt(target) <= brokenLinks.applyAsInt(groups.nodeId())
+                && state.group.isReadyForTransfer(target, nowNs)
+                && state.group.transferLeadership(target, nowNs);
+    }
+
+    @HotPath
+    private boolean yieldToBetterConnected(GroupSlot state, long nowNs) {
+        int target = nowNs - state.nextYieldNs < 0 ? RaftGroup.NO_NODE : betterConnectedVoter(state.group, nowNs);
+        if (target == RaftGroup.NO_NODE) {
+            return false;
+        }
+        state.nextYieldNs =
+                nowNs + YIELD_RETRY_TIMEOUTS * groups.config().timing().electionTimeoutNs();
+        return state.group.transferLeadership(target, nowNs);
+    }
+
+    /** Prefers a voter that is ready, but settles for the longest log, because under load none may be. */
+    @HotPath
+    private int betterConnectedVoter(RaftGroup group, long nowNs) {
+        int ownBrokenLinks = brokenLinks.applyAsInt(groups.nodeId());
+        int best = RaftGroup.NO_NODE;
+        for (int i = 0; ownBrokenLinks > 0 && i < group.membership().incomingCount(); i++) {
+            int voter = group.membership().incoming(i);
+            boolean isCandidate = brokenLinks.applyAsInt(voter) < ownBrokenLinks
+                    && group.isRecentlyActive(voter, groups.config().timing().electionTimeoutNs(), nowNs);
+            if (isCandidate && group.isReadyForTransfer(voter, nowNs)) {
+                return voter;
+            }
+            if (isCandidate && group.matchIndex(voter) > group.matchIndex(best)) {
+                best = voter;
+            }
+        }
+        return best;
     }
 }

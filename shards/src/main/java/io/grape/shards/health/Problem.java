@@ -37,6 +37,8 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         NO_QUORUM(Effect.FAILS_GROUP),
         /** A node or replica does not respond. */
         UNREACHABLE(Effect.NO_ACKNOWLEDGEMENTS),
+        /** Two running nodes cannot reach each other, in one or both directions. */
+        BROKEN_LINK,
         /** A replica does not follow the group's leader. */
         NO_LEADER(Effect.NO_ACKNOWLEDGEMENTS, Effect.NOT_READY),
         /** A replica's storage is new, rolled back or under repair. */

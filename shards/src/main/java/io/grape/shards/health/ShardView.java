@@ -23,6 +23,11 @@ public interface ShardView {
     /** Returns the cluster's health as this node knows it. Visits every group, so call it once per page. */
     Health health();
 
+    /** Explains that this node has reached no quorum of a group for five seconds, or returns null if it has. */
+    default @Nullable String missingQuorum(int groupId) {
+        return null;
+    }
+
     /** Returns the status of a shard, given the cluster's {@link #health()}. */
     default ShardHealth health(int shard, Health cluster) {
         return cluster.ofShardsIn(table().groupOf(shard));

@@ -42,8 +42,12 @@ public final class SimClient {
     public enum Goal {
         /** No final operation. */
         NONE,
+        /** Creates another collection. */
+        CREATE,
         /** Writes one point. */
         WRITE,
+        /** Writes all points sequentially. */
+        WRITE_ALL,
         /** Reads all points sequentially. */
         READ
     }
@@ -213,13 +217,7 @@ public final class SimClient {
     private void sendRandomRequest() {
         if (collectionId == 0) {
             if (inFlight == 0) {
-                submit(
-                        PendingOperation.Kind.CREATE,
-                        new long[0],
-                        new int[0],
-                        RequestSlot.LEADER,
-                        0,
-                        buffer -> RequestWriter.create(buffer, COLLECTION, RequestWriter.SCHEMA));
+                create(COLLECTION);
             }
             return;
         }
@@ -247,6 +245,16 @@ public final class SimClient {
         } else {
             search(random.nextBoolean() ? Consistency.LINEARIZABLE : Consistency.AT_LEAST_POSITION);
         }
+    }
+
+    private void create(String name) {
+        submit(
+                PendingOperation.Kind.CREATE,
+                new long[0],
+                new int[0],
+                RequestSlot.LEADER,
+                0,
+                buffer -> RequestWriter.create(buffer, name, RequestWriter.SCHEMA));
     }
 
     /** Returns one key, or two keys in the same group, because each request targets a single group. */
@@ -382,7 +390,7 @@ public final class SimClient {
 
     LongUnaryOperator onAcknowledged(
             long correlationId, int groupId, long index, int changed, PendingOperation.Kind kind) {
-        if (kind == PendingOperation.Kind.CREATE) {
+        if (kind == PendingOperation.Kind.CREATE && collectionId == 0) {
             collectionId = changed;
         }
         observeIndex(groupId, index);
@@ -407,7 +415,7 @@ public final class SimClient {
         if (isSuccess) {
             completed++;
             goalKey += isGoalInFlight ? 1 : 0;
-            isGoalMet |= isGoalInFlight && (goal == Goal.WRITE || goalKey > KEYS);
+            isGoalMet |= isGoalInFlight && (goal == Goal.CREATE || goal == Goal.WRITE || goalKey > KEYS);
         }
         isGoalInFlight = false;
     }
@@ -466,8 +474,11 @@ public final class SimClient {
         isGoalInFlight = true;
         if (goal == Goal.READ) {
             get(new long[] {goalKey}, Consistency.LINEARIZABLE, 0);
+        } else if (goal == Goal.CREATE) {
+            create(COLLECTION + "-" + clientId + "-" + completed);
         } else {
-            upsert(new long[] {1L + random.nextInt(KEYS)}, Call.ANY_VERSION);
+            long key = goal == Goal.WRITE_ALL ? goalKey : 1L + random.nextInt(KEYS);
+            upsert(new long[] {key}, Call.ANY_VERSION);
         }
     }
 }

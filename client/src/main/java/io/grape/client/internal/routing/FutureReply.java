@@ -72,7 +72,7 @@ public final class FutureReply<T> extends CompletableFuture<T> implements ReplyH
             Thread.currentThread().interrupt();
             throw new GrapeException(
                     ErrorCode.TIMED_OUT,
-                    "interrupted while waiting for a response; the outcome is unknown",
+                    "interrupted while waiting for a response; the request may still complete",
                     interrupted);
         } catch (ExecutionException | CompletionException failure) {
             if (failure.getCause() instanceof UpdateException partial) {

@@ -1,6 +1,7 @@
 package io.grape.cluster.health;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.health.Health;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the problems that this node observes and those that its peers report. Run the agent on a thread that never blocks.
@@ -33,6 +35,8 @@ public final class HealthMonitor implements Agent {
     private final HostedGroups groups;
     private final ClusterState cluster;
     private final IntPredicate isDiverged;
+    private final LinkMonitor links;
+    private final QuorumWatch quorums;
     private final ProgressCheck progress;
     private final StorageCheck storage;
     private final PeerReports reports;
@@ -50,6 +54,7 @@ public final class HealthMonitor implements Agent {
      * @param pipelines the probe of each pipeline, by number
      * @param admission the duty cycles of the admission thread
      * @param suspected supplies the peers that the failure detector suspects
+     * @param links detects broken links
      * @param isDiverged tests whether a group's replicas differ without a majority
      * @param disk monitors the data directory's volume
      * @param limits the storage budgets
@@ -60,6 +65,7 @@ public final class HealthMonitor implements Agent {
             List<PipelineProbe> pipelines,
             DutyCycles admission,
             Supplier<Set<Integer>> suspected,
+            LinkMonitor links,
             IntPredicate isDiverged,
             DiskSpaceMonitor disk,
             NodeLimits limits) {}
@@ -69,7 +75,10 @@ public final class HealthMonitor implements Agent {
         this.groups = sources.groups();
         this.cluster = sources.cluster();
         this.isDiverged = sources.isDiverged();
-        this.progress = new ProgressCheck(groups, sources.pipelines(), sources.admission(), sources.suspected());
+        this.links = sources.links();
+        this.quorums = new QuorumWatch(groups.nodeId());
+        this.progress = new ProgressCheck(
+                groups, sources.pipelines(), sources.admission(), sources.suspected(), links::brokenLinks);
         this.storage = new StorageCheck(groups, sources.disk(), sources.limits());
         this.reports = new PeerReports(groups, peers, clock);
         this.clock = clock;
@@ -102,6 +111,8 @@ public final class HealthMonitor implements Agent {
         reports.send(concat(
                 observations(), status.stream().filter(previousStatus::contains).toList()));
         previousStatus = Set.copyOf(status);
+        boolean mayLackQuorum = !status.isEmpty() || !links.silentNodes().isEmpty();
+        quorums.update(mayLackQuorum ? describeGroups() : List.of(), links.silentNodes(), runningNs);
         return 0;
     }
 
@@ -122,9 +133,16 @@ public final class HealthMonitor implements Agent {
 
     /** Returns the health of the cluster as this node knows it. */
     public Health health() {
-        List<Health.Group> known =
-                groups.router().table().groups().stream().map(this::describe).toList();
-        return new Health(known, concat(localProblems(), reports.received()));
+        return new Health(describeGroups(), concat(localProblems(), reports.received()));
+    }
+
+    /** Explains that this node has reached no quorum of a group for five seconds, or returns null if it has. */
+    public @Nullable String missingQuorum(int groupId) {
+        return quorums.reason(groupId);
+    }
+
+    private List<Health.Group> describeGroups() {
+        return groups.router().table().groups().stream().map(this::describe).toList();
     }
 
     private Health.Group describe(ShardGroup group) {

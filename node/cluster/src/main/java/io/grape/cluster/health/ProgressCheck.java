@@ -2,6 +2,7 @@ package io.grape.cluster.health;
 
 import io.grape.cluster.health.PipelineProbe.Follower;
 import io.grape.cluster.health.ProgressWatch.State;
+import io.grape.cluster.monitor.LinkMonitor.Link;
 import io.grape.raft.journal.PipelineLayout;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.Problem.Kind;
@@ -21,6 +22,7 @@ final class ProgressCheck {
     private final DutyCycles admission;
     private final PipelineLayout layout;
     private final Supplier<Set<Integer>> suspected;
+    private final Supplier<Set<Link>> brokenLinks;
 
     // A watch that a run does not update is dropped, because its subject has caught up or is gone.
     private Map<Subject, ProgressWatch> previous = new HashMap<>();
@@ -33,12 +35,14 @@ final class ProgressCheck {
             HostedGroups groups,
             List<PipelineProbe> pipelines,
             DutyCycles admission,
-            Supplier<Set<Integer>> suspected) {
+            Supplier<Set<Integer>> suspected,
+            Supplier<Set<Link>> brokenLinks) {
         this.groups = groups;
         this.pipelines = pipelines;
         this.admission = admission;
         this.layout = new PipelineLayout(pipelines.size() - 1);
         this.suspected = suspected;
+        this.brokenLinks = brokenLinks;
     }
 
     /** Returns the current problems. The time must exclude pauses of the process. */
@@ -47,9 +51,16 @@ final class ProgressCheck {
         previous = current;
         current = new HashMap<>();
         List<Problem> problems = new ArrayList<>();
+        for (Link link : brokenLinks.get()) {
+            String message = "the link between node " + link.first() + " and node " + link.second()
+                    + " is broken, although both are running; check their routes and firewalls";
+            problems.add(Problem.of(Kind.BROKEN_LINK, Problem.ALL, Problem.ALL, false, message));
+        }
         for (int nodeId : suspected.get()) {
+            // The other end of a broken link still counts towards quorums.
+            boolean isHeardByOthers = brokenLinks.get().contains(Link.between(groups.nodeId(), nodeId));
             // A suspicion must last, because an overloaded machine causes brief ones.
-            if (watch(nodeId, Problem.ALL, 0, 1) == State.STALLED) {
+            if (!isHeardByOthers && watch(nodeId, Problem.ALL, 0, 1) == State.STALLED) {
                 problems.add(Problem.of(
                         Kind.UNREACHABLE,
                         nodeId,

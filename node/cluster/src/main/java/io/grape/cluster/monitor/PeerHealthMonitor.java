@@ -75,9 +75,9 @@ public final class PeerHealthMonitor {
         metadata = metadataGroup;
     }
 
-    /** Records the arrival of a validated frame from a peer. */
+    /** Records the arrival of a validated frame from a peer. Returns its sender if it is Raft traffic, or else -1. */
     @HotPath
-    public void onFrame(DirectBuffer frame, int offset, long nowNs) {
+    public int onFrame(DirectBuffer frame, int offset, long nowNs) {
         int senderOffset = switch (header.wrap(frame, offset).templateId()) {
             case NodeHeartbeatDecoder.TEMPLATE_ID -> NodeHeartbeatDecoder.sourceNodeIdEncodingOffset();
             case NodeHeartbeatReplyDecoder.TEMPLATE_ID -> NodeHeartbeatReplyDecoder.sourceNodeIdEncodingOffset();
@@ -88,10 +88,12 @@ public final class PeerHealthMonitor {
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> InstallSnapshotReplyDecoder.sourceNodeIdEncodingOffset();
             default -> -1;
         };
-        if (senderOffset >= 0) {
-            detector.onHeartbeat(
-                    frame.getInt(offset + MessageHeaderDecoder.ENCODED_LENGTH + senderOffset, ORDER), nowNs);
+        if (senderOffset < 0) {
+            return RaftGroup.NO_NODE;
         }
+        int sender = frame.getInt(offset + MessageHeaderDecoder.ENCODED_LENGTH + senderOffset, ORDER);
+        detector.onHeartbeat(sender, nowNs);
+        return sender;
     }
 
     /** Updates the set of suspected peers if a poll is due. */

@@ -77,6 +77,7 @@ public final class ApiException extends RuntimeException {
             case VERSION_MISMATCH -> new ApiException(412, "Precondition failed: " + text);
             case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW, RATE_LIMITED -> tooManyRequests(error, text);
             case NOT_LEADER,
+                    NO_QUORUM,
                     NOT_OWNER,
                     MIGRATING,
                     NODE_STOPPING,

@@ -5,6 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.shards.health.ShardView;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -54,12 +55,18 @@ final class SharedClient implements AutoCloseable {
             CloseHelper.close(client);
             views.clear();
             client = connect(key);
+            client.failWithoutQuorum(this::missingQuorum);
         }
         if (views.size() >= MAX_VIEWS) {
             views.clear();
         }
         GrapeClient view = key.length == 0 ? client : client.withCredentials(key);
         return views.computeIfAbsent(caller, _ -> newView.apply(caller.principal(), view));
+    }
+
+    private @Nullable String missingQuorum(int groupId) {
+        ShardView shards = host.shards();
+        return shards == null ? null : shards.missingQuorum(groupId);
     }
 
     private GrapeClient connect(byte[] key) {

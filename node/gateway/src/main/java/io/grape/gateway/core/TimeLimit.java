@@ -16,9 +16,10 @@ public final class TimeLimit {
     /**
      * Runs an operation on the current thread.
      *
+     * @param mayWrite whether the operation may change data or the cluster
      * @throws ApiException with 408 if it fails after the limit has passed
      */
-    public static <T> T call(Duration limit, Supplier<T> operation) {
+    public static <T> T call(Duration limit, boolean mayWrite, Supplier<T> operation) {
         TimeLimit watch = new TimeLimit();
         CompletableFuture<Boolean> expired =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -29,8 +30,9 @@ public final class TimeLimit {
             throw expired.isDone()
                     ? new ApiException(
                             408,
-                            "Timeout: the operation did not finish within " + limit.toSeconds()
-                                    + " s, and a write may still be applied; check the cluster's health, or raise the timeout")
+                            "Timeout: the operation did not finish within " + limit.toSeconds() + " s"
+                                    + (mayWrite ? ", and a write may still be applied" : "")
+                                    + "; check the cluster's health, or raise the timeout")
                     : ex;
         } finally {
             watch.finish();

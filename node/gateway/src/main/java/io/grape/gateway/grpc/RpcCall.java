@@ -16,7 +16,6 @@ import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -48,14 +47,14 @@ final class RpcCall {
         }
     }
 
-    /** Runs a handler within the request's timeout. */
-    void run(Consumer<RpcCall> handler) {
+    /** Runs a method within the request's timeout. */
+    void run(Rpc rpc) {
         Duration timeout = timeout();
         if (timeout == null) {
-            handler.accept(this);
+            rpc.handler().accept(this);
         } else {
-            TimeLimit.call(timeout, () -> {
-                handler.accept(this);
+            TimeLimit.call(timeout, rpc.mayWrite(), () -> {
+                rpc.handler().accept(this);
                 return response;
             });
         }

@@ -134,7 +134,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         if (rpc.role() == Role.READ) {
             executeUntilCancelled(execution);
         } else {
-            execution.run(rpc.handler());
+            execution.run(rpc);
         }
         FieldDescriptor time = response.getDescriptorForType().findFieldByName("time");
         return (time == null ? response : response.setField(time, (System.nanoTime() - startNs) / 1e9)).build();
@@ -157,7 +157,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         Context.CancellationListener interrupt = _ -> thread.interrupt();
         Context.current().addListener(interrupt, Runnable::run);
         try {
-            execution.run(rpc.handler());
+            execution.run(rpc);
         } finally {
             Context.current().removeListener(interrupt);
         }

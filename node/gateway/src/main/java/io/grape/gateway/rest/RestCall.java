@@ -71,7 +71,7 @@ final class RestCall {
             if (isDrop) {
                 rejectBody(call.body());
             }
-            return new RestCall(call).run(operation);
+            return new RestCall(call).run(operation, role != Role.READ && !method.equals("GET"));
         });
     }
 
@@ -97,13 +97,13 @@ final class RestCall {
         }
     }
 
-    private JsonNode run(Function<RestCall, JsonNode> operation) {
+    private JsonNode run(Function<RestCall, JsonNode> operation, boolean mayWrite) {
         if (timeout == null) {
             return operation.apply(this);
         }
         // Receiving the body and connecting must not be interrupted.
         call.operations();
-        return TimeLimit.call(timeout, () -> operation.apply(this));
+        return TimeLimit.call(timeout, mayWrite, () -> operation.apply(this));
     }
 
     private @Nullable String parameter(String name, Pattern syntax, String expected) {

@@ -3,6 +3,7 @@ package io.grape.node.assembly;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
+import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.monitor.MonitorComponents;
 import io.grape.cluster.monitor.ReplicaHealthMonitor;
 import io.grape.cluster.monitor.RequestLatency;
@@ -50,6 +51,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -95,13 +97,15 @@ public final class NodeAssembly {
      * @param health quarantines replicas that differ from the majority
      * @param queries collects the reads that the pipelines release and schedules them
      * @param monitoring computes digests and shard loads
+     * @param links detects broken links; {@code ingress} runs it
      */
     public record Agents(
             SessionManager sessions,
             InboundAgent ingress,
             ReplicaHealthMonitor health,
             Agent queries,
-            MonitorComponents monitoring) {}
+            MonitorComponents monitoring,
+            LinkMonitor links) {}
 
     private final LocalReplicas replicas;
     private final AssemblySettings settings;
@@ -214,11 +218,18 @@ public final class NodeAssembly {
                 settings.clientExpiryMs(),
                 ports.admission(),
                 ports.disk());
+        var links = new LinkMonitor(
+                settings.nodeId(),
+                nodes::members,
+                ports.peers(),
+                this::avoidBrokenLinks,
+                settings.timing().electionTimeoutNs(),
+                clock.nanoTime());
         InboundAgent ingress = new Ingress(ports.streams(), rings, sessions, newReplies(), groups, clock, context)
-                .createAgent(monitoring.monitor(), admin, settings.migrationLimits(), ports.peers());
+                .createAgent(monitoring.monitor(), links, admin, settings.migrationLimits(), ports.peers());
         var health = new ReplicaHealthMonitor(groups, HostedGroup::digests, ports.peers(), this::resign, clock);
         ingress.setHealthReportHandler(health::onReport);
-        return new Agents(sessions, ingress, health, queryAgents, monitoring);
+        return new Agents(sessions, ingress, health, queryAgents, monitoring, links);
     }
 
     /** Creates a worker that executes the reads in {@link #queries}, and adds the supplied problems to status replies. */
@@ -230,6 +241,12 @@ public final class NodeAssembly {
 
     private ReplyPublisher newReplies() {
         return new ReplyPublisher(replicas.registry, HostedGroups.METADATA, replicas::tableEpoch);
+    }
+
+    private void avoidBrokenLinks(IntUnaryOperator countByNode) {
+        for (Pipeline pipeline : pipelines) {
+            pipeline.execute(() -> pipeline.consensus().placement().setBrokenLinks(countByNode));
+        }
     }
 
     private void resign(int groupId) {

@@ -2,12 +2,15 @@ package io.grape.server.ingress;
 
 import io.grape.cluster.PeriodicTask;
 import io.grape.cluster.monitor.ClusterLoads;
+import io.grape.cluster.monitor.ClusterMonitor;
+import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.monitor.PeerHealthMonitor;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.AutomaticIndexReportDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.HealthReportDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
+import io.grape.codecs.sbe.LinkReportDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
@@ -54,6 +57,7 @@ public final class InboundAgent implements Agent {
     private final SessionManager sessions;
     private final PeriodicTask[] tasks;
     private final PeerHealthMonitor peers;
+    private final LinkMonitor links;
     private final MigrationFrameHandler migrations;
     private final ClusterLoads loads;
     private final NanoClock clock;
@@ -85,9 +89,9 @@ public final class InboundAgent implements Agent {
             RequestDispatcher dispatcher,
             SessionManager sessions,
             List<PeriodicTask> tasks,
-            PeerHealthMonitor peers,
+            ClusterMonitor monitors,
+            LinkMonitor links,
             MigrationFrameHandler migrations,
-            ClusterLoads loads,
             NanoClock clock,
             IngressContext context) {
         this.transport = transport;
@@ -95,9 +99,10 @@ public final class InboundAgent implements Agent {
         this.dispatcher = dispatcher;
         this.sessions = sessions;
         this.tasks = tasks.toArray(PeriodicTask[]::new);
-        this.peers = peers;
+        this.peers = monitors.peers();
+        this.links = links;
         this.migrations = migrations;
-        this.loads = loads;
+        this.loads = monitors.loads();
         this.clock = clock;
         this.maxMessageLength = context.limits().maxMessageLength();
     }
@@ -133,7 +138,7 @@ public final class InboundAgent implements Agent {
             }
             return true;
         }
-        peers.onFrame(message, offset, nowNs);
+        links.onContact(peers.onFrame(message, offset, nowNs));
         int templateId = header.wrap(message, offset).templateId();
         boolean accepted = switch (templateId) {
             case PlacementCommandDecoder.TEMPLATE_ID, RegisterNodeDecoder.TEMPLATE_ID ->
@@ -152,6 +157,10 @@ public final class InboundAgent implements Agent {
             }
             case AutomaticIndexReportDecoder.TEMPLATE_ID -> {
                 indexReports.accept(message, offset);
+                yield true;
+            }
+            case LinkReportDecoder.TEMPLATE_ID -> {
+                links.onReport(message, offset);
                 yield true;
             }
             case ShardLoadsDecoder.TEMPLATE_ID -> {

@@ -7,6 +7,7 @@ import io.grape.cluster.metadata.CatalogPropagator;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.MigrationDriver;
 import io.grape.cluster.monitor.ClusterMonitor;
+import io.grape.cluster.monitor.LinkMonitor;
 import io.grape.cluster.rebalance.RebalanceController;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRouter;
@@ -50,17 +51,23 @@ public record Ingress(
      * Creates the agent with its periodic tasks: replicated clocks and limits, catalog propagation and shard migration.
      *
      * @param monitors the health of peers and the load of shards
+     * @param links detects broken links between nodes
      * @param admin handles replica placement requests
      * @param limits shard migration limits
      * @param network sends messages to peers
      */
     public InboundAgent createAgent(
-            ClusterMonitor monitors, AdminRequests admin, MigrationLimits limits, PeerSender network) {
+            ClusterMonitor monitors,
+            LinkMonitor links,
+            AdminRequests admin,
+            MigrationLimits limits,
+            PeerSender network) {
         Proposer proposals = Proposer.into(rings);
         List<PeriodicTask> tasks = new ArrayList<>();
         long originNs = clock.nanoTime();
         ClusterState cluster = context.cluster();
         tasks.add(monitors.peers()::doWork);
+        tasks.add(links);
         tasks.add(new RoundRobinTasks(new PerReplica<HostedGroup, PeriodicTask>(
                 groups::all,
                 group -> newGroupTask(group, proposals, originNs, monitors.consistencyCheckIntervalNs()))));
@@ -84,9 +91,9 @@ public record Ingress(
                 dispatcher,
                 sessions,
                 tasks,
-                monitors.peers(),
+                monitors,
+                links,
                 migrations::onPeerFrame,
-                monitors.loads(),
                 clock,
                 context);
     }

@@ -1,0 +1,277 @@
+package io.grape.cluster.monitor;
+
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.PeriodicTask;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.LinkReportDecoder;
+import io.grape.codecs.sbe.LinkReportEncoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.platform.HotPath;
+import io.grape.raft.pipeline.PeerSender;
+import io.grape.shards.health.PauseAwareClock;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntHashSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Distinguishes a broken link from a failed node. Every node regularly tells every other one which nodes it hears. A
+ * link is broken if one end does not hear the other, although a third node does. See Ng, Haridi and Carbone, "Omni-Paxos"
+ * (EuroSys 2023), section 2, on partial connectivity.
+ *
+ * <p>Confined to the ingress thread, except for {@link #brokenLinks} and {@link #silentNodes}. Allocates only while a node
+ * is silent or a link is avoided.
+ */
+public final class LinkMonitor implements PeriodicTask {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
+
+    /** A node is silent after this many report intervals, which make one election timeout. */
+    private static final int SILENT_INTERVALS = 4;
+
+    /** The evidence must last this long, because nodes notice that a peer stops or starts at different times. */
+    private static final int CONFIRMATION_INTERVALS = 6;
+
+    /** Leaders avoid a link for this long after it has recovered, so that they do not follow one that flaps. */
+    private static final int AVOIDANCE_INTERVALS = 40;
+
+    private final int nodeId;
+    private final Supplier<List<MemberConfig>> members;
+    private final PeerSender sender;
+    private final Consumer<IntUnaryOperator> onAvoidedLinks;
+    private final long intervalNs;
+    private final PauseAwareClock runningTime;
+    private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
+    private final Hearing local = new Hearing();
+    private final Map<Link, Long> suspectedSinceNs = new HashMap<>();
+    private final Map<Link, Long> avoidedUntilNs = new HashMap<>();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final LinkReportEncoder encoder = new LinkReportEncoder();
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final LinkReportDecoder decoder = new LinkReportDecoder();
+
+    private List<MemberConfig> currentMembers = List.of();
+    private long runningNs;
+    private long nextReportNs;
+    private volatile Set<Link> brokenLinks = Set.of();
+    private volatile Set<Integer> silentNodes = Set.of();
+
+    /**
+     * The connection between two nodes, in both directions.
+     *
+     * @param first the lower node id
+     * @param second the higher node id
+     */
+    public record Link(int first, int second) {
+        /** Returns the link between two nodes, given in any order. */
+        public static Link between(int one, int other) {
+            return new Link(Math.min(one, other), Math.max(one, other));
+        }
+
+        boolean endsAt(int node) {
+            return first == node || second == node;
+        }
+    }
+
+    /** What one node receives. A peer that it has only just learned of is in neither set. */
+    private static final class Hearing {
+        final IntHashSet heard = new IntHashSet();
+        final IntHashSet silent = new IntHashSet();
+
+        void clear() {
+            heard.clear();
+            silent.clear();
+        }
+    }
+
+    private static final class Peer {
+        final int nodeId;
+        final Hearing reported = new Hearing();
+        boolean hasMadeContact;
+        long silentSinceNs;
+
+        Peer(int nodeId, long nowNs) {
+            this.nodeId = nodeId;
+            this.silentSinceNs = nowNs;
+        }
+    }
+
+    /**
+     * Creates a monitor.
+     *
+     * @param members supplies the nodes of the cluster
+     * @param onAvoidedLinks called on each change, with a thread-safe function from a node id to the number of that node's
+     *     links that are or were recently broken
+     */
+    public LinkMonitor(
+            int nodeId,
+            Supplier<List<MemberConfig>> members,
+            PeerSender sender,
+            Consumer<IntUnaryOperator> onAvoidedLinks,
+            long electionTimeoutNs,
+            long nowNs) {
+        this.nodeId = nodeId;
+        this.members = members;
+        this.sender = sender;
+        this.onAvoidedLinks = onAvoidedLinks;
+        this.intervalNs = electionTimeoutNs / SILENT_INTERVALS;
+        this.runningTime = new PauseAwareClock(nowNs, intervalNs);
+    }
+
+    /** Records any message from a node, because a congested link may carry appends but drop reports. */
+    @HotPath
+    public void onContact(int sourceNodeId) {
+        Peer peer = peers.get(sourceNodeId);
+        if (peer != null) {
+            peer.hasMadeContact = true;
+            peer.silentSinceNs = runningNs;
+        }
+    }
+
+    /** Stores a validated {@code LinkReport} frame. */
+    public void onReport(DirectBuffer frame, int offset) {
+        Peer peer = peers.get(
+                decoder.wrapAndApplyHeader(frame, offset, headerDecoder).sourceNodeId());
+        if (peer == null) {
+            return;
+        }
+        onContact(peer.nodeId);
+        peer.reported.clear();
+        for (LinkReportDecoder.PeersDecoder entry : decoder.peers()) {
+            IntHashSet nodes = entry.isHeard() == BooleanType.TRUE ? peer.reported.heard : peer.reported.silent;
+            nodes.add(entry.nodeId());
+        }
+    }
+
+    @Override
+    @HotPath
+    public int doWork(long nowNs) {
+        runningNs = runningTime.advance(nowNs);
+        if (runningNs < nextReportNs) {
+            return 0;
+        }
+        nextReportNs = runningNs + intervalNs;
+        if (!members.get().equals(currentMembers)) {
+            updatePeers();
+        }
+        boolean isAnySilent = classifyPeers();
+        if (isAnySilent || !silentNodes.isEmpty() || !suspectedSinceNs.isEmpty() || !avoidedUntilNs.isEmpty()) {
+            updateLinks();
+        }
+        return sendReports();
+    }
+
+    private void updatePeers() {
+        currentMembers = members.get();
+        List<Integer> others = currentMembers.stream()
+                .map(MemberConfig::nodeId)
+                .filter(id -> id != nodeId)
+                .toList();
+        peers.keySet().retainAll(others);
+        for (int id : others) {
+            peers.putIfAbsent(id, new Peer(id, runningNs));
+        }
+    }
+
+    /** Updates what this node hears, and returns whether it or a peer misses any node. */
+    private boolean classifyPeers() {
+        local.clear();
+        boolean isAnySilent = false;
+        for (Peer peer : peers.values()) {
+            if (runningNs - peer.silentSinceNs > SILENT_INTERVALS * intervalNs) {
+                local.silent.add(peer.nodeId);
+                peer.reported.clear();
+            } else if (peer.hasMadeContact) {
+                local.heard.add(peer.nodeId);
+            }
+            isAnySilent |= !peer.reported.silent.isEmpty();
+        }
+        return isAnySilent || !local.silent.isEmpty();
+    }
+
+    private void updateLinks() {
+        silentNodes = Set.copyOf(local.silent);
+        Set<Link> suspected = suspectedLinks();
+        suspectedSinceNs.keySet().retainAll(suspected);
+        Set<Link> broken = new HashSet<>();
+        for (Link link : suspected) {
+            long sinceNs = suspectedSinceNs.computeIfAbsent(link, _ -> runningNs);
+            if (runningNs - sinceNs >= CONFIRMATION_INTERVALS * intervalNs) {
+                broken.add(link);
+            }
+        }
+        if (!broken.equals(brokenLinks)) {
+            LOG.info("Broken links changed: node={} current={} previous={}", nodeId, broken, brokenLinks);
+            brokenLinks = Set.copyOf(broken);
+        }
+
+        Set<Link> previous = Set.copyOf(avoidedUntilNs.keySet());
+        broken.forEach(link -> avoidedUntilNs.put(link, runningNs + AVOIDANCE_INTERVALS * intervalNs));
+        avoidedUntilNs.values().removeIf(untilNs -> untilNs <= runningNs);
+        Set<Link> avoided = Set.copyOf(avoidedUntilNs.keySet());
+        if (!avoided.equals(previous)) {
+            onAvoidedLinks.accept(node -> countLinksOf(node, avoided));
+        }
+    }
+
+    private static int countLinksOf(int node, Set<Link> links) {
+        return links.isEmpty()
+                ? 0
+                : (int) links.stream().filter(link -> link.endsAt(node)).count();
+    }
+
+    private Set<Link> suspectedLinks() {
+        Map<Integer, Hearing> byNode = new HashMap<>(Map.of(nodeId, local));
+        peers.values().forEach(peer -> byNode.put(peer.nodeId, peer.reported));
+        Set<Integer> heardByAny = new HashSet<>();
+        byNode.values().forEach(hearing -> heardByAny.addAll(hearing.heard));
+
+        Set<Link> suspected = new HashSet<>();
+        byNode.forEach((receiver, hearing) -> {
+            for (int source : hearing.silent) {
+                if (heardByAny.contains(source)) {
+                    suspected.add(Link.between(source, receiver));
+                }
+            }
+        });
+        return suspected;
+    }
+
+    private int sendReports() {
+        LinkReportEncoder.PeersEncoder entries = encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .sourceNodeId(nodeId)
+                .peersCount(local.heard.size() + local.silent.size());
+        for (Peer peer : peers.values()) {
+            boolean isHeard = local.heard.contains(peer.nodeId);
+            if (isHeard || local.silent.contains(peer.nodeId)) {
+                entries.next().nodeId(peer.nodeId).isHeard(isHeard ? BooleanType.TRUE : BooleanType.FALSE);
+            }
+        }
+        int sent = 0;
+        for (Peer peer : peers.values()) {
+            sent += sender.send(peer.nodeId, buffer, 0, encoder.limit()) ? 1 : 0;
+        }
+        return sent;
+    }
+
+    /** Returns the links between running nodes that carry nothing in at least one direction. Thread-safe. */
+    public Set<Link> brokenLinks() {
+        return brokenLinks;
+    }
+
+    /** Returns the nodes from which this one has received nothing for an election timeout. Thread-safe. */
+    public Set<Integer> silentNodes() {
+        return silentNodes;
+    }
+}

@@ -1,0 +1,112 @@
+package io.grape.cluster.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.monitor.LinkMonitor.Link;
+import io.grape.raft.pipeline.PeerSender;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LinkMonitorTest {
+    private static final long MS = 1_000_000;
+    private static final int NODES = 3;
+
+    private final List<LinkMonitor> monitors = new ArrayList<>();
+    private final Map<Integer, IntUnaryOperator> avoided = new HashMap<>();
+    private BiPredicate<Integer, Integer> isCut = (_, _) -> false;
+    private long nowNs;
+
+    @BeforeEach
+    void connectThreeNodes() {
+        List<MemberConfig> members = IntStream.range(0, NODES)
+                .mapToObj(id -> new MemberConfig(id, "node" + id + ":9410"))
+                .toList();
+        for (MemberConfig member : members) {
+            int from = member.nodeId();
+            PeerSender sender = (to, frame, offset, _) -> {
+                if (to < monitors.size() && !isCut.test(from, to)) {
+                    monitors.get(to).onReport(frame, offset);
+                }
+                return true;
+            };
+            monitors.add(new LinkMonitor(
+                    from, () -> members, sender, counts -> avoided.put(from, counts), 1_000 * MS, nowNs));
+            run(80);
+        }
+        run(2_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyNodeNamesABrokenLink(boolean bothDirections) {
+        isCut = (from, to) -> (from == 2 && to == 0) || (bothDirections && from == 0 && to == 2);
+        run(3_250);
+
+        for (int node = 0; node < NODES; node++) {
+            assertThat(monitors.get(node).brokenLinks()).containsExactly(new Link(0, 2));
+            assertThat(IntStream.range(0, NODES).map(avoided.get(node))).containsExactly(1, 0, 1);
+        }
+    }
+
+    @Test
+    void nodeThatFailsAndReturnsBreaksNoLink() {
+        isCut = (from, to) -> from == 2 || to == 2;
+        run(10_000);
+        assertThat(monitors.getFirst().silentNodes()).containsExactly(2);
+
+        isCut = (from, to) -> from + to == 2;
+        run(1_000);
+        isCut = (_, _) -> false;
+        run(5_000);
+
+        assertThat(monitors.getFirst().silentNodes()).isEmpty();
+        assertThat(avoided).isEmpty();
+    }
+
+    @Test
+    void recoveredLinkIsAvoidedForTenElectionTimeouts() {
+        isCut = (from, to) -> from + to == 2;
+        run(4_000);
+        isCut = (_, _) -> false;
+
+        run(9_000);
+        assertThat(monitors.get(1).brokenLinks()).isEmpty();
+        assertThat(avoided.get(1).applyAsInt(0)).isOne();
+
+        run(2_000);
+        assertThat(avoided.get(1).applyAsInt(0)).isZero();
+    }
+
+    @Test
+    void raftTrafficMakesUpForLostReports() {
+        isCut = (from, to) -> from == 2 && to == 0;
+        for (int i = 0; i < 20; i++) {
+            monitors.getFirst().onContact(2);
+            run(500);
+        }
+        assertThat(avoided).isEmpty();
+    }
+
+    @Test
+    void localPauseSilencesNoPeer() {
+        monitors.getFirst().doWork(nowNs + 60_000 * MS);
+        assertThat(monitors.getFirst().silentNodes()).isEmpty();
+    }
+
+    private void run(int durationMs) {
+        for (int elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 10) {
+            nowNs += 10 * MS;
+            monitors.forEach(monitor -> monitor.doWork(nowNs));
+        }
+    }
+}
