@@ -4,15 +4,23 @@ import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Updates neighbor lists while preserving the last incoming edge of each node.
+ * Updates neighbor lists while keeping every node reachable. An edge that failed the diversity check is marked evictable
+ * and may be replaced by any new edge, with two exceptions:
  *
- * <p>Without this rule, pruning would disconnect duplicate vectors and outliers. An edge that failed the diversity
- * check is marked evictable and may be replaced by any new edge.
+ * <ul>
+ *   <li>The last edge to a node stays, or pruning would disconnect duplicate vectors.
+ *   <li>The edges between a node and its <em>anchor</em> stay. The anchor is one of the node's nearest neighbors, and is in
+ *       its first slot. An outlier is near to no node, so it would otherwise keep edges only from other outliers, which a
+ *       search for it does not visit.
+ * </ul>
  *
  * <p>Each instance is confined to one thread. Several instances may update a graph concurrently.
  */
 final class EdgeWriter {
     private static final int MAX_DEGREE = NodeLayout.MAX_DEGREE;
+
+    /** A hub is the nearest neighbor of many nodes, and needs the rest of its list for navigation. */
+    private static final int MAX_ANCHORED_NODES = 20;
 
     private final NodeFiles nodes;
     private final NodeLocks locks;
@@ -88,7 +96,7 @@ final class EdgeWriter {
         }
         // Evict from the end, where the farthest neighbors were originally written.
         for (int slot = MAX_DEGREE - 1; freeSlot < 0 && slot >= 0; slot--) {
-            freeSlot = tryEvict(memory, links, slot) ? slot : freeSlot;
+            freeSlot = tryEvict(from, memory, links, slot) ? slot : freeSlot;
         }
         if (freeSlot < 0) {
             return false;
@@ -99,14 +107,18 @@ final class EdgeWriter {
         return true;
     }
 
-    /**
-     * Returns true and decrements the target's in-degree if the edge is evictable and is not the target's last
-     * incoming edge.
-     */
+    /** Returns true and decrements the target's in-degree if the edge is evictable and not protected. */
     @HotPath
-    private boolean tryEvict(MemorySegment memory, long links, int slot) {
-        return NodeFiles.isEvictable(memory, links, slot)
-                && nodes.removeInEdgeUnlessLast(nodes.neighbor(memory, links, slot));
+    private boolean tryEvict(int from, MemorySegment memory, long links, int slot) {
+        return slot > 0
+                && NodeFiles.isEvictable(memory, links, slot)
+                && tryRelease(from, nodes.neighbor(memory, links, slot));
+    }
+
+    /** Returns true and decrements the target's in-degree unless the target depends on this edge. */
+    @HotPath
+    private boolean tryRelease(int from, int to) {
+        return nodes.anchorOf(to) != from && nodes.removeInEdgeUnlessLast(to);
     }
 
     @HotPath
@@ -140,12 +152,12 @@ final class EdgeWriter {
         nodes.addInEdge(to);
         int freeSlot = -1;
         for (int slot = MAX_DEGREE - 1; freeSlot < 0 && slot >= 0; slot--) {
-            freeSlot = tryEvict(memory, links, slot) ? slot : freeSlot;
+            freeSlot = tryEvict(from, memory, links, slot) ? slot : freeSlot;
         }
-        // Every edge is diverse or is its target's last incoming edge. Evict the farthest one whose target has another.
+        // Every edge is diverse or is protected. Evict the farthest one that is not protected.
         for (int i = selector.selectedCount() - 1; freeSlot < 0 && i >= 0; i--) {
             int neighbor = selector.selected(i);
-            if (neighbor != to && nodes.removeInEdgeUnlessLast(neighbor)) {
+            if (neighbor != to && neighbor != nodes.anchorOf(from) && tryRelease(from, neighbor)) {
                 freeSlot = slotOf(memory, links, neighbor);
             }
         }
@@ -169,6 +181,50 @@ final class EdgeWriter {
         return slot;
     }
 
+    /** Makes the nearest neighbor that has room for it the anchor of a node whose list has just been written. */
+    @HotPath
+    void anchor(int node, NeighborSelector candidates) {
+        for (int rank = 0; rank < Math.min(candidates.count(), MAX_DEGREE); rank++) {
+            int neighbor = candidates.nearest(rank);
+            if (countAnchored(neighbor, node) < MAX_ANCHORED_NODES
+                    && moveToFirstSlot(node, neighbor)
+                    && add(neighbor, node, true)) {
+                return;
+            }
+        }
+    }
+
+    @HotPath
+    private int countAnchored(int anchor, int excluded) {
+        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(anchor)];
+        long links = nodes.linksOffset(anchor);
+        int count = 0;
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = nodes.neighbor(memory, links, slot);
+            count += neighbor >= 0 && neighbor != excluded && nodes.anchorOf(neighbor) == anchor ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** Swaps an edge with the first one. Returns false if the list does not contain it. */
+    @HotPath
+    private boolean moveToFirstSlot(int node, int neighbor) {
+        locks.lock(node);
+        try {
+            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
+            long links = nodes.linksOffset(node);
+            int slot = slotOf(memory, links, neighbor);
+            if (slot > 0 && slot < MAX_DEGREE) {
+                NodeFiles.setNeighborRelease(memory, links, slot, nodes.anchorOf(node));
+                NodeFiles.setNeighborRelease(memory, links, 0, neighbor);
+                nodes.setDiverseSlots(node, nodes.diverseSlots(node) & ~(1 | 1 << slot));
+            }
+            return slot < MAX_DEGREE;
+        } finally {
+            locks.unlock(node);
+        }
+    }
+
     /**
      * Adds an incoming edge to an unreachable node, trying the selected neighbors first and then all candidates.
      *
@@ -190,7 +246,7 @@ final class EdgeWriter {
     }
 
     /**
-     * Replaces a neighbor list with the selection, retaining the last incoming edge of any live node where possible.
+     * Replaces a neighbor list with the selection, retaining the edges that live nodes depend on where possible.
      *
      * @param sequence edges to nodes deleted as of this sequence number are always removed
      */
@@ -209,9 +265,9 @@ final class EdgeWriter {
                 if (neighbor < 0) {
                     continue;
                 }
-                if (!rows.isLiveAt(neighbor, sequence)) {
+                if (!rows.isLiveAt(neighbor, sequence) || edges.isSelected(neighbor)) {
                     nodes.removeInEdge(neighbor);
-                } else if (!nodes.removeInEdgeUnlessLast(neighbor) && !retainLastEdge(neighbor, edges)) {
+                } else if (!tryRelease(node, neighbor) && !retainEdge(node, neighbor, edges)) {
                     nodes.removeInEdge(neighbor);
                 }
             }
@@ -285,14 +341,14 @@ final class EdgeWriter {
     }
 
     /**
-     * Adds a node to the selection to preserve its last incoming edge, displacing the farthest replaceable neighbor
+     * Adds a node to the selection to preserve an edge that it depends on, displacing the farthest replaceable neighbor
      * if necessary.
      */
     @HotPath
-    private boolean retainLastEdge(int neighbor, NeighborSelector edges) {
+    private boolean retainEdge(int node, int neighbor, NeighborSelector edges) {
         boolean retained = edges.tryAppend(neighbor);
         for (int i = edges.selectedCount() - 1; !retained && i >= 0; i--) {
-            if (nodes.removeInEdgeUnlessLast(edges.selected(i))) {
+            if (tryRelease(node, edges.selected(i))) {
                 edges.replace(i, neighbor);
                 retained = true;
             }

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Counts the work done on a graph since it was opened. Thread-safe. */
 public final class GraphCounters {
     private final AtomicLong searches = new AtomicLong();
+    private final AtomicLong refreshes = new AtomicLong();
     private final AtomicLong maintained = new AtomicLong();
     private final AtomicLong remapped = new AtomicLong();
 
@@ -13,6 +14,11 @@ public final class GraphCounters {
     /** Returns the number of searches for a node's neighbors: one per insertion, including those made as a repair. */
     public long insertions() {
         return searches.get();
+    }
+
+    /** Returns the number of further searches, which gave an outlier new neighbors because the graph had grown. */
+    public long refreshes() {
+        return refreshes.get();
     }
 
     /** Returns the number of times that verification, consolidation or remapping has processed a node. */
@@ -27,6 +33,10 @@ public final class GraphCounters {
 
     void addInsertion() {
         searches.incrementAndGet();
+    }
+
+    void addRefresh() {
+        refreshes.incrementAndGet();
     }
 
     void addMaintained(int count) {

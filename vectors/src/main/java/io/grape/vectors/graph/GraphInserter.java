@@ -1,5 +1,6 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.query.WorkMeter;
 import java.lang.foreign.MemorySegment;
@@ -30,6 +31,12 @@ public final class GraphInserter implements AutoCloseable {
 
     /** A node that a removal leaves with at most this many incoming edges gets another. */
     private static final int LOW_IN_DEGREE = 8;
+
+    /** An outlier is inserted again whenever the number of rows has grown by this factor. */
+    private static final int REFRESH_GROWTH = 3;
+
+    /** A node is an outlier if fewer than this many of its neighbors are in the newer half of the graph. */
+    private static final int MIN_NEWER_NEIGHBORS = 4;
 
     private static final int RANDOM_CANDIDATES = 16;
 
@@ -88,6 +95,9 @@ public final class GraphInserter implements AutoCloseable {
             if (live) {
                 insert(node, sequence);
             }
+            for (int older = node; older > 0 && older % REFRESH_GROWTH == 0; older /= REFRESH_GROWTH) {
+                refreshIfOutlier(older / REFRESH_GROWTH, node, sequence);
+            }
         } finally {
             graph.complete(this, live, growthSample);
         }
@@ -116,14 +126,56 @@ public final class GraphInserter implements AutoCloseable {
 
     @HotPath
     private void insert(int node, long sequence) {
+        graph.counters().addInsertion();
         writeCode(node);
         selectNeighbors(node, sequence);
         growthSample = DistanceGrowth.sample(search.beam());
         writer.writeNew(node, selector);
+        writer.anchor(node, selector);
         addReverseEdges(node);
         if (nodes.inDegree(node) == 0) {
             writer.ensureIncomingEdge(node, selector);
         }
+    }
+
+    /** Newer nodes come between an outlier and its anchor, but do not link to it, so searches would stop short of it. */
+    private void refreshIfOutlier(int node, int newest, long sequence) {
+        if (node >= graph.indexedAcquire() || !rows.isLiveAt(node, sequence) || hasNewerNeighbors(node, newest)) {
+            return;
+        }
+        // Nothing has come between them if the newer rows are all elsewhere.
+        long links = nodes.linksAddress(nodes.baseAddressesAcquire(), node);
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            if (neighbor >= 0 && hasNewerNeighbors(neighbor, newest)) {
+                graph.counters().addRefresh();
+                setQuery(node);
+                relink(node, sequence);
+                return;
+            }
+        }
+    }
+
+    private boolean hasNewerNeighbors(int node, int newest) {
+        return nodes.countNeighbors(node, newest / 2, newest) >= MIN_NEWER_NEIGHBORS;
+    }
+
+    /** Chooses another anchor among a node's neighbors, unless its first neighbor has an edge back to it. */
+    void ensureAnchor(int node) {
+        int anchor = nodes.anchorOf(node);
+        if (anchor < 0 || nodes.countNeighbors(anchor, node, node) > 0) {
+            return;
+        }
+        long links = nodes.linksAddress(nodes.baseAddressesAcquire(), node);
+        selector.reset(node);
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = nodes.neighbor(AddressSpace.ALL, links, slot);
+            if (neighbor >= 0 && !selector.contains(neighbor)) {
+                selector.add(neighbor);
+            }
+        }
+        selector.select();
+        writer.anchor(node, selector);
     }
 
     /** Tries to add an edge from the selected neighbors back to the node. Returns whether any was added. */
@@ -159,13 +211,19 @@ public final class GraphInserter implements AutoCloseable {
      * @param sequence sequence number at which deletions are evaluated
      */
     void reinsert(int node, long sequence) {
+        graph.counters().addInsertion();
         // The code is missing if the row was skipped as deleted but is live in the recovered state.
         writeCode(node);
+        relink(node, sequence);
+    }
+
+    private void relink(int node, long sequence) {
         selectNeighbors(node, sequence);
         if (!addReverseEdges(node) && !writer.ensureIncomingEdge(node, selector)) {
             graph.entries().replace(node % graph.entries().count(), node);
         }
         writer.replace(node, selector, sequence);
+        writer.anchor(node, selector);
     }
 
     /**
@@ -174,7 +232,6 @@ public final class GraphInserter implements AutoCloseable {
      */
     @HotPath
     private void selectNeighbors(int node, long sequence) {
-        graph.counters().addInsertion();
         search.configure(efConstruction, MAX_DEGREE, MAX_COPIES, WorkMeter.UNLIMITED);
         search.ignoreDeleted(graph.consolidation().sequence());
         search.run(graph.claimed());
@@ -233,6 +290,9 @@ public final class GraphInserter implements AutoCloseable {
         if (repair.lostSlots() != 0) {
             writer.redirect(node, repair);
         }
+        if ((repair.lostSlots() & 1) != 0) {
+            ensureAnchor(node);
+        }
         for (int remaining = repair.lostSlots(); remaining != 0; remaining &= remaining - 1) {
             int slot = Integer.numberOfTrailingZeros(remaining);
             if (repair.after(slot) >= 0 && !repair.isEvictable(slot)) {
@@ -272,6 +332,7 @@ public final class GraphInserter implements AutoCloseable {
             }
         }
         if (nodes.inDegree(node) == 0) {
+            graph.counters().addInsertion();
             setQuery(node);
             selectNeighbors(node, sequence);
             writer.ensureIncomingEdge(node, selector);

@@ -31,6 +31,8 @@ public final class GraphRemap implements AutoCloseable {
         ENCODE,
         LINK,
         CHECK,
+        /** Replaces the anchors that were deleted, which needs the in-degrees that the check has counted. */
+        ANCHOR,
         DONE
     }
 
@@ -134,6 +136,8 @@ public final class GraphRemap implements AutoCloseable {
                 visited++;
                 if (phase == Phase.ENCODE) {
                     encode(row);
+                } else if (phase == Phase.ANCHOR) {
+                    inserter.ensureAnchor(row);
                 } else if (rows.isLiveAt(row, sequence)) {
                     link(sourceRow, row);
                 }
@@ -145,6 +149,10 @@ public final class GraphRemap implements AutoCloseable {
         nextSourceRow = 0;
         if (phase == Phase.LINK) {
             phase = Phase.CHECK;
+        } else if (phase == Phase.ANCHOR) {
+            target.publishRemapped(end, sequence, entries, requireNonNull(check), source);
+            target.counters().addRemapped(survivors);
+            phase = Phase.DONE;
         } else if (isWorthwhile(survivors)) {
             check = new ReachabilityCheck(nodes, rows, entries, end, arena);
             phase = Phase.LINK;
@@ -182,9 +190,7 @@ public final class GraphRemap implements AutoCloseable {
 
     private void checkReachability() {
         if (requireNonNull(check).step(ROWS_PER_STEP)) {
-            target.publishRemapped(end, sequence, entries, check, source);
-            target.counters().addRemapped(survivors);
-            phase = Phase.DONE;
+            phase = Phase.ANCHOR;
         }
     }
 

@@ -68,6 +68,12 @@ final class NeighborSelector {
         return nodes[i];
     }
 
+    /** Returns the candidate with the given rank by distance. Call after {@link #select}. */
+    @HotPath
+    int nearest(int rank) {
+        return nodes[(int) order[rank]];
+    }
+
     /** Returns the number of candidates. */
     int count() {
         return count;

@@ -229,6 +229,24 @@ final class NodeFiles implements AutoCloseable {
         COUNT.set(AddressSpace.ALL, diverseSlots.address(node), slots);
     }
 
+    /** Returns the neighbor in a node's first slot, whose edge back to the node is never evicted, or -1. */
+    @HotPath
+    int anchorOf(int node) {
+        return neighbor(AddressSpace.ALL, linksAddress(baseAddressesAcquire(), node), 0);
+    }
+
+    /** Returns the number of a node's neighbors whose ids are in a range, which includes both bounds. */
+    @HotPath
+    int countNeighbors(int node, int minId, int maxId) {
+        long links = linksAddress(baseAddressesAcquire(), node);
+        int count = 0;
+        for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
+            int neighbor = neighbor(AddressSpace.ALL, links, slot);
+            count += neighbor >= minId && neighbor <= maxId ? 1 : 0;
+        }
+        return count;
+    }
+
     /** Returns the number of edges that point to a node. */
     @HotPath
     int inDegree(int node) {

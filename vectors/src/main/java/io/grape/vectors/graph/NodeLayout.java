@@ -9,7 +9,8 @@ package io.grape.vectors.graph;
  *      0     64   header        see {@link NodeFileHeader}; written once
  *     64    N S   codes         one per node; written before any edge points to the node
  *      +  N 128   links         32 slots per node: neighbor id + 1, or 0 if empty; the top bit marks an
- *                               evictable edge; slots use release writes and opaque reads
+ *                               evictable edge; slots use release writes and opaque reads; slot 0
+ *                               holds the anchor, see {@link EdgeWriter}
  *
  * Code for up to {@value #MAX_SINGLE_LINE_DIMENSION} dimensions; W = ceil(D / 4)
  * offset   size   field         meaning

@@ -31,8 +31,11 @@ class VectorReadsTest {
                 GraphSearcher searcher = new GraphSearcher(graph)) {
             IntStream.range(0, ROWS - 20).forEach(_ -> inserter.insertNext());
             rows.read.clear();
+            long earlierRefreshes = graph.counters().refreshes();
             IntStream.range(0, 20).forEach(_ -> inserter.insertNext());
-            assertThat(rows.read).hasSize(20);
+            int refreshes = (int) (graph.counters().refreshes() - earlierRefreshes);
+            assertThat(refreshes).isLessThan(4);
+            assertThat(rows.read).hasSize(20 + refreshes);
 
             float[] query = rows.vectors.asSlice(0, 4L * dimension).toArray(ValueLayout.JAVA_FLOAT);
             rows.read.clear();
