@@ -868,11 +868,11 @@
         <field name="collectionId" id="3" type="int32" description="Collection id"/>
         <data name="fields" id="4" type="varDataEncoding" description="Paths and types; see FieldListCodec"/>
     </sbe:message>
-    <sbe:message name="LinkReport" id="452" description="Peer message: the nodes that the sender hears; sent four times per election timeout">
+    <sbe:message name="LinkReport" id="452" description="Peer message: the nodes that the sender hears; sent up to four times per second">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <group name="peers" id="2" dimensionType="groupSizeEncoding" description="Replaces the sender's previous report">
             <field name="nodeId" id="3" type="int32" description="Node id"/>
-            <field name="isHeard" id="4" type="BooleanType" description="Whether a message from it arrived within the last election timeout"/>
+            <field name="isHeard" id="4" type="BooleanType" description="Whether a message from it arrived within the last four report intervals"/>
         </group>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">

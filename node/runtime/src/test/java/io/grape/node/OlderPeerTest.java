@@ -26,13 +26,17 @@ class OlderPeerTest {
     void nodeLogsWhyItDropsMessagesOfAnOlderRelease(@TempDir Path directory) {
         var frame = new ExpandableArrayBuffer();
         var header = new MessageHeaderEncoder();
-        int length = new VoteRequestEncoder().wrapAndApplyHeader(frame, 0, header).sourceNodeId(2).limit();
+        int length = new VoteRequestEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sourceNodeId(2)
+                .limit();
         header.version(FrameValidator.MIN_VERSION - 1);
         var log = new ByteArrayOutputStream();
         PrintStream standardError = System.err;
         System.setErr(new PrintStream(log, true, UTF_8));
         try (var nodes = new TestNodes(directory, CheckpointSettings.defaults());
-                var peer = NodeTransport.open(TransportConfig.of(2, nodes.endpoints().get(1), List.of()))) {
+                var peer = NodeTransport.open(
+                        TransportConfig.of(2, nodes.endpoints().get(1), List.of()))) {
             nodes.start(1);
             peer.addPeer(new Peer(1, nodes.endpoints().getFirst()));
             Wait.until("the node to log the older release", () -> {

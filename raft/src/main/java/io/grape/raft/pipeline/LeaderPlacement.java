@@ -34,7 +34,7 @@ public final class LeaderPlacement {
     private final GroupTable groups;
     private final long startNs;
     private long nextCheckNs;
-    private IntUnaryOperator brokenLinks = _ -> 0;
+    private IntUnaryOperator linkPenalties = _ -> 0;
     private volatile BooleanSupplier warmCheck = () -> true;
 
     LeaderPlacement(GroupTable groups, long nowNs) {
@@ -64,9 +64,9 @@ public final class LeaderPlacement {
         warmCheck = isWarm;
     }
 
-    /** Sets the function from a node id to the number of its broken links. The next duty cycle acts on it. */
-    public void setBrokenLinks(IntUnaryOperator countByNode) {
-        brokenLinks = countByNode;
+    /** Sets the function from a node id to a penalty for its broken links, or 0. The next duty cycle acts on it. */
+    public void setLinkPenalties(IntUnaryOperator penaltyByNode) {
+        linkPenalties = penaltyByNode;
         nextCheckNs -= INTERVAL_NS;
     }
 
@@ -106,7 +106,7 @@ public final class LeaderPlacement {
         return target != RaftGroup.NO_NODE
                 && target != groups.nodeId()
                 && nowNs - state.leaderSinceNs >= MIN_LEADER_TENURE_NS
-                && brokenLinks.applyAsInt(target) <= brokenLinks.applyAsInt(groups.nodeId())
+                && linkPenalties.applyAsInt(target) <= linkPenalties.applyAsInt(groups.nodeId())
                 && state.group.isReadyForTransfer(target, nowNs)
                 && state.group.transferLeadership(target, nowNs);
     }
@@ -125,11 +125,11 @@ public final class LeaderPlacement {
     /** Prefers a voter that is ready, but settles for the longest log, because under load none may be. */
     @HotPath
     private int betterConnectedVoter(RaftGroup group, long nowNs) {
-        int ownBrokenLinks = brokenLinks.applyAsInt(groups.nodeId());
+        int ownPenalty = linkPenalties.applyAsInt(groups.nodeId());
         int best = RaftGroup.NO_NODE;
-        for (int i = 0; ownBrokenLinks > 0 && i < group.membership().incomingCount(); i++) {
+        for (int i = 0; ownPenalty > 0 && i < group.membership().incomingCount(); i++) {
             int voter = group.membership().incoming(i);
-            boolean isCandidate = brokenLinks.applyAsInt(voter) < ownBrokenLinks
+            boolean isCandidate = linkPenalties.applyAsInt(voter) < ownPenalty
                     && group.isRecentlyActive(voter, groups.config().timing().electionTimeoutNs(), nowNs);
             if (isCandidate && group.isReadyForTransfer(voter, nowNs)) {
                 return voter;

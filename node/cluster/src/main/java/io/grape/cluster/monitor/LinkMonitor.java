@@ -15,11 +15,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntHashSet;
 import org.slf4j.Logger;
@@ -36,7 +38,10 @@ import org.slf4j.LoggerFactory;
 public final class LinkMonitor implements PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(LinkMonitor.class);
 
-    /** A node is silent after this many report intervals, which make one election timeout. */
+    /** With shorter intervals, a connection that waits a second to be reopened would look like a broken link. */
+    private static final long MIN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A node is silent after this many report intervals, which make at least one election timeout. */
     private static final int SILENT_INTERVALS = 4;
 
     /** The evidence must last this long, because nodes notice that a peer stops or starts at different times. */
@@ -45,10 +50,13 @@ public final class LinkMonitor implements PeriodicTask {
     /** Leaders avoid a link for this long after it has recovered, so that they do not follow one that flaps. */
     private static final int AVOIDANCE_INTERVALS = 40;
 
+    /** Outweighs the links that have recovered, which have a penalty of 1. */
+    private static final int BROKEN_LINK_PENALTY = 1_000;
+
     private final int nodeId;
     private final Supplier<List<MemberConfig>> members;
     private final PeerSender sender;
-    private final Consumer<IntUnaryOperator> onAvoidedLinks;
+    private final Consumer<IntUnaryOperator> onPenalties;
     private final long intervalNs;
     private final PauseAwareClock runningTime;
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
@@ -77,10 +85,6 @@ public final class LinkMonitor implements PeriodicTask {
         /** Returns the link between two nodes, given in any order. */
         public static Link between(int one, int other) {
             return new Link(Math.min(one, other), Math.max(one, other));
-        }
-
-        boolean endsAt(int node) {
-            return first == node || second == node;
         }
     }
 
@@ -111,21 +115,21 @@ public final class LinkMonitor implements PeriodicTask {
      * Creates a monitor.
      *
      * @param members supplies the nodes of the cluster
-     * @param onAvoidedLinks called on each change, with a thread-safe function from a node id to the number of that node's
-     *     links that are or were recently broken
+     * @param onPenalties called on each change, with a thread-safe function from a node id to a penalty for its links that
+     *     are or were recently broken
      */
     public LinkMonitor(
             int nodeId,
             Supplier<List<MemberConfig>> members,
             PeerSender sender,
-            Consumer<IntUnaryOperator> onAvoidedLinks,
+            Consumer<IntUnaryOperator> onPenalties,
             long electionTimeoutNs,
             long nowNs) {
         this.nodeId = nodeId;
         this.members = members;
         this.sender = sender;
-        this.onAvoidedLinks = onAvoidedLinks;
-        this.intervalNs = electionTimeoutNs / SILENT_INTERVALS;
+        this.onPenalties = onPenalties;
+        this.intervalNs = Math.max(MIN_INTERVAL_NS, electionTimeoutNs / SILENT_INTERVALS);
         this.runningTime = new PauseAwareClock(nowNs, intervalNs);
     }
 
@@ -211,24 +215,23 @@ public final class LinkMonitor implements PeriodicTask {
                 broken.add(link);
             }
         }
-        if (!broken.equals(brokenLinks)) {
-            LOG.info("Broken links changed: node={} current={} previous={}", nodeId, broken, brokenLinks);
-            brokenLinks = Set.copyOf(broken);
-        }
-
-        Set<Link> previous = Set.copyOf(avoidedUntilNs.keySet());
         broken.forEach(link -> avoidedUntilNs.put(link, runningNs + AVOIDANCE_INTERVALS * intervalNs));
-        avoidedUntilNs.values().removeIf(untilNs -> untilNs <= runningNs);
-        Set<Link> avoided = Set.copyOf(avoidedUntilNs.keySet());
-        if (!avoided.equals(previous)) {
-            onAvoidedLinks.accept(node -> countLinksOf(node, avoided));
+        boolean hasAvoidanceEnded = avoidedUntilNs.values().removeIf(untilNs -> untilNs <= runningNs);
+        if (hasAvoidanceEnded || !broken.equals(brokenLinks)) {
+            LOG.info("Links changed: node={} broken={} avoided={}", nodeId, broken, avoidedUntilNs.keySet());
+            brokenLinks = Set.copyOf(broken);
+            publishPenalties();
         }
     }
 
-    private static int countLinksOf(int node, Set<Link> links) {
-        return links.isEmpty()
-                ? 0
-                : (int) links.stream().filter(link -> link.endsAt(node)).count();
+    private void publishPenalties() {
+        Int2IntCounterMap penalties = new Int2IntCounterMap(0);
+        for (Link link : avoidedUntilNs.keySet()) {
+            int penalty = brokenLinks.contains(link) ? BROKEN_LINK_PENALTY : 1;
+            penalties.addAndGet(link.first(), penalty);
+            penalties.addAndGet(link.second(), penalty);
+        }
+        onPenalties.accept(penalties::get);
     }
 
     private Set<Link> suspectedLinks() {
@@ -270,7 +273,7 @@ public final class LinkMonitor implements PeriodicTask {
         return brokenLinks;
     }
 
-    /** Returns the nodes from which this one has received nothing for an election timeout. Thread-safe. */
+    /** Returns the nodes from which this one has received nothing for about a second. Thread-safe. */
     public Set<Integer> silentNodes() {
         return silentNodes;
     }

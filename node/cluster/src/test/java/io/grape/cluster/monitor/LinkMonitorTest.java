@@ -54,7 +54,7 @@ class LinkMonitorTest {
 
         for (int node = 0; node < NODES; node++) {
             assertThat(monitors.get(node).brokenLinks()).containsExactly(new Link(0, 2));
-            assertThat(IntStream.range(0, NODES).map(avoided.get(node))).containsExactly(1, 0, 1);
+            assertThat(IntStream.range(0, NODES).map(avoided.get(node))).containsExactly(1_000, 0, 1_000);
         }
     }
 
@@ -74,7 +74,7 @@ class LinkMonitorTest {
     }
 
     @Test
-    void recoveredLinkIsAvoidedForTenElectionTimeouts() {
+    void recoveredLinkIsAvoidedForTenSeconds() {
         isCut = (from, to) -> from + to == 2;
         run(4_000);
         isCut = (_, _) -> false;

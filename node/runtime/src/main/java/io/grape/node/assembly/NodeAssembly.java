@@ -243,9 +243,9 @@ public final class NodeAssembly {
         return new ReplyPublisher(replicas.registry, HostedGroups.METADATA, replicas::tableEpoch);
     }
 
-    private void avoidBrokenLinks(IntUnaryOperator countByNode) {
+    private void avoidBrokenLinks(IntUnaryOperator penaltyByNode) {
         for (Pipeline pipeline : pipelines) {
-            pipeline.execute(() -> pipeline.consensus().placement().setBrokenLinks(countByNode));
+            pipeline.execute(() -> pipeline.consensus().placement().setLinkPenalties(penaltyByNode));
         }
     }
 
