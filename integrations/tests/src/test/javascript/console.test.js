@@ -337,8 +337,9 @@ test('deletes a point only under its own shard key', async () => {
   }
   await open('Collections');
   await open('tenants');
+  await see('1–2 of 2 points');
   await enter('Shard key', 'b');
-  await page.getByText('is listed once').waitFor({ state: 'hidden' });
+  await see('1–1 of 1 point');
   await press('Plot vectors');
   await see('1 vector.');
   await openPoint(1);

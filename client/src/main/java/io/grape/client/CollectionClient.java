@@ -248,8 +248,8 @@ public final class CollectionClient {
 
     /**
      * Reads one page of points, ordered across all groups. Pages share no snapshot: a scroll in id order returns
-     * exactly once each point that matches throughout it. If several of the selected shard keys have a point with an id, it
-     * returns only one of those points, because an offset could not tell them apart; see {@link #scrollAll}.
+     * exactly once each point that matches throughout it. The points of several shard keys that share an id are on one
+     * page, which can make a page shorter than the limit, or longer if it has only that id.
      *
      * @param request the filter, the first id and the page size
      * @return the points, and the offset of the next page
@@ -265,7 +265,7 @@ public final class CollectionClient {
 
     /**
      * Iterates over all matching points in id order, reading {@linkplain #scroll pages} on demand. Unlike a page, it
-     * includes every point of an id that several shard keys have.
+     * does not limit how many shard keys may share an id.
      *
      * @param request the first page, which must not be ordered by a field
      * @return an iterable that starts a new scroll for each iterator; the iterators block and are not thread-safe

@@ -21,6 +21,12 @@ import java.nio.ByteBuffer;
 public record KeyedId(ShardKey key, PointId id) {
     private static final int ID_BYTES = 2 * Long.BYTES;
 
+    /** Returns the error for an id that must select one point, but exists under several keys. It names none of them. */
+    public static ModelException ambiguous(PointId id, String remedy) {
+        return ModelException.badRequest(
+                "id " + id + " is ambiguous, because several shard keys have a point with it; " + remedy);
+    }
+
     /** Returns the stored form. */
     public byte[] toBytes() {
         byte[] keyBytes = key.toBytes();

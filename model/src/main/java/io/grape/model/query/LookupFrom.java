@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collection name or alias of a collection
  * @param vector name of a vector in it, or null for the name that the query uses
- * @param shardKey the shard keys to read; null for those of the query in its own collection, and for all in another
+ * @param shardKey the shard keys to read; null for those of the query, if the collection has custom sharding
  */
 public record LookupFrom(
         String collection,

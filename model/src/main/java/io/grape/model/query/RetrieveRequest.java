@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads points by id, in request order. Unknown and repeated ids are dropped. If several of the selected shard keys
- * have a point with an id, one of those points is returned.
+ * have a point with an id, all of those points are returned.
  *
  * @param ids the ids
  * @param withPayload payload fields to return

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param filter condition on the points
  * @param offset inclusive first id, which need not exist; null for the first page
- * @param limit maximum number of points, at least 1
+ * @param limit maximum number of points, at least 1; exceeded only if more shard keys than that share one id
  * @param orderBy order by a payload field, which excludes an offset; null for ascending id
  * @param withPayload payload fields to return
  * @param withVectors vectors to return

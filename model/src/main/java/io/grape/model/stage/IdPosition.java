@@ -15,6 +15,11 @@ public record IdPosition(PointId id, long keyPrefix) implements Comparable<IdPos
         return new IdPosition(id, 0);
     }
 
+    /** Returns a position after every point with this id, and before every point with a greater one. */
+    public static IdPosition after(PointId id) {
+        return new IdPosition(id, -1);
+    }
+
     @Override
     public int compareTo(IdPosition other) {
         int order = id.compareTo(other.id);

@@ -2,7 +2,9 @@ package io.grape.model.stage;
 
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Limits a stage by stored id. A {@code has_id} filter cannot do that under custom sharding, because it matches an id
@@ -14,6 +16,13 @@ import java.util.List;
 public record IdRestriction(List<PointId> storedIds, boolean excludes) {
     public IdRestriction {
         storedIds = List.copyOf(storedIds);
+    }
+
+    /** Returns a restriction that also excludes the given points. */
+    public IdRestriction without(List<PointId> excluded) {
+        Set<PointId> ids = new LinkedHashSet<>(storedIds);
+        excluded.forEach(excludes ? ids::add : ids::remove);
+        return new IdRestriction(List.copyOf(ids), excludes);
     }
 
     /** Returns the filter that is equivalent without custom sharding. */

@@ -52,7 +52,6 @@ public sealed interface Stage {
      * @param grouping replaces the request's limit with a limit per key, or null; needs {@code groupBy}.
      *     If it lists no keys, only the best hit of each returned key is guaranteed, unless the plan is exact.
      * @param restriction limits the ranked points in addition to the filter, or null
-     * @param distinctIds whether a query in id order returns only the first of the points that share an id
      * @param isListing whether a query in id order lists the versions against which several pages are checked, and so
      *     gets a larger page
      */
@@ -65,10 +64,9 @@ public sealed interface Stage {
             StageResult.@Nullable Statistics statistics,
             @Nullable Grouping grouping,
             @Nullable IdRestriction restriction,
-            boolean distinctIds,
             boolean isListing)
             implements Stage {
-        /** Creates a stage without a restriction, which may return an id once per shard key. */
+        /** Creates a stage without a restriction. */
         public Points(
                 QueryRequest request,
                 List<Map<PointId, Float>> prefetched,
@@ -77,7 +75,7 @@ public sealed interface Stage {
                 @Nullable PayloadPath groupBy,
                 StageResult.@Nullable Statistics statistics,
                 @Nullable Grouping grouping) {
-            this(request, prefetched, from, seed, groupBy, statistics, grouping, null, false, false);
+            this(request, prefetched, from, seed, groupBy, statistics, grouping, null, false);
         }
 
         /** Ranks all points. */
@@ -103,20 +101,17 @@ public sealed interface Stage {
                     statistics,
                     grouping,
                     restriction,
-                    distinctIds,
                     isListing);
         }
 
         /** Returns a copy with the statistics of the whole collection. */
         public Points statistics(StageResult.Statistics total) {
-            return new Points(
-                    request, prefetched, from, seed, groupBy, total, grouping, restriction, distinctIds, isListing);
+            return new Points(request, prefetched, from, seed, groupBy, total, grouping, restriction, isListing);
         }
 
-        /** Returns a copy with {@link #distinctIds}. */
-        public Points distinct() {
-            return new Points(
-                    request, prefetched, from, seed, groupBy, statistics, grouping, restriction, true, isListing);
+        /** Returns a copy with the given restriction. */
+        public Points restriction(@Nullable IdRestriction ids) {
+            return new Points(request, prefetched, from, seed, groupBy, statistics, grouping, ids, isListing);
         }
 
         @Override

@@ -88,9 +88,6 @@ public final class StageCodec {
         if (stage.isListing()) {
             node.put("listing", true);
         }
-        if (stage.distinctIds()) {
-            node.put("distinct_ids", true);
-        }
         IdRestriction restriction = stage.restriction();
         if (restriction != null) {
             ArrayNode ids = node.putObject("restriction")
@@ -145,8 +142,6 @@ public final class StageCodec {
                                 : null,
                         node.hasNonNull("grouping") ? decodeGrouping(node.get("grouping")) : null,
                         node.hasNonNull("restriction") ? decodeRestriction(node.get("restriction")) : null,
-                        node.hasNonNull("distinct_ids")
-                                && node.get("distinct_ids").booleanValue(),
                         node.hasNonNull("listing") && node.get("listing").booleanValue());
             case "keys" -> new Stage.Keys(ReadCodec.decodeShardKey(node), fromPrefix(node));
             case "count" ->

@@ -96,7 +96,7 @@ public final class StrictRules {
 
     /** Checks one page of a scroll. */
     public void checkScroll(ScrollRequest request) {
-        checkExplicitLimit(request.limit());
+        mode.check(Limit.MAX_QUERY_LIMIT, "limit", request.limit());
         checkReadFilter(request.filter());
     }
 
@@ -109,7 +109,7 @@ public final class StrictRules {
 
     /** Checks a facet request. */
     public void checkFacet(FacetRequest request) {
-        checkExplicitLimit(request.limit());
+        mode.check(Limit.MAX_QUERY_LIMIT, "limit", request.limit());
         checkReadFilter(request.filter());
         checkExact(source.body().get().path("exact").equals(BooleanNode.TRUE));
     }
@@ -206,13 +206,6 @@ public final class StrictRules {
         }
         if (request.query() instanceof Query.Formula formula) {
             readIndexes.checkFormula(formula.expression());
-        }
-    }
-
-    private void checkExplicitLimit(int limit) {
-        JsonNode body = source.body().get();
-        if (!body.isObject() || body.hasNonNull("limit")) {
-            mode.check(Limit.MAX_QUERY_LIMIT, "limit", limit);
         }
     }
 

@@ -44,7 +44,6 @@ class StageCodecTest {
                     null,
                     null,
                     new IdRestriction(List.of(UUID_ID), true),
-                    true,
                     true),
             new Stage.Keys(null, -1024),
             new Stage.Count(Filter.all(), ShardKeySelector.of()),

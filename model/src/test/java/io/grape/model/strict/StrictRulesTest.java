@@ -36,8 +36,10 @@ class StrictRulesTest {
         max_query_limit:4 | query | {query:[1],limit:1,prefetch:{limit:?}} | 4 | 5
         max_query_limit:4 | groups | {limit:2,group_by:"k",group_size:?} | 2 | 3
         max_query_limit:4 | matrix | {limit:2,sample:?} | 2 | 3
-        max_query_limit:4 | scroll | {limit:?} | null | 5
-        max_query_limit:4 | facet | {key:"k",limit:?} | null | 5
+        max_query_limit:4 | scroll | {limit:?} | 4 | 5
+        max_query_limit:4 | scroll | {limit:?} | 4 | null
+        max_query_limit:4 | facet | {key:"k",limit:?} | 4 | 5
+        max_query_limit:4 | facet | {key:"k",limit:?} | 4 | null
         max_timeout:4 | delete | {points:[1],timeout:?} | 4 | 5
         search_max_hnsw_ef:4 | query | {params:{hnsw_ef:?}} | 4 | 5
         search_max_hnsw_ef:4 | stage | {params:{hnsw_ef:?}} | 4 | 5

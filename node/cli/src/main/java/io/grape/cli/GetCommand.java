@@ -6,9 +6,9 @@ import io.grape.model.json.Trees;
 import io.grape.model.query.Hit;
 import io.grape.model.query.RetrieveRequest;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,23 +47,35 @@ final class GetCommand extends PointsCommand {
     public Integer call() {
         PointFormat format = projection.format();
         RetrieveRequest request = new RetrieveRequest(ids, format.payload(), format.vectors());
-        Map<PointId, Hit> found = new HashMap<>();
+        Map<PointId, List<Hit>> found;
         try (GrapeClient client = options.connect()) {
-            consistency.open(client, name, shardKeys).retrieve(request).forEach(point -> found.put(point.id(), point));
+            found = consistency.open(client, name, shardKeys).retrieve(request).stream()
+                    .collect(Collectors.groupingBy(Hit::id));
+        }
+
+        List<Result> results = new ArrayList<>();
+        for (PointId id : ids) {
+            List<Hit> points = found.getOrDefault(id, List.of());
+            points.forEach(point -> results.add(new Result(id, point)));
+            if (points.isEmpty()) {
+                results.add(new Result(id, null));
+            }
         }
         printer()
                 .print(
-                        () -> Trees.array(ids, id -> json(id, found.get(id), format)),
-                        () -> ids.stream().map(id -> line(id, found.get(id), format)));
+                        () -> Trees.array(results, result -> result.json(format)),
+                        () -> results.stream().map(result -> result.line(format)));
         return found.keySet().containsAll(ids) ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private static JsonNode json(PointId id, @Nullable Hit point, PointFormat format) {
-        ObjectNode json = PointFormat.idJson(id).put("present", point != null);
-        return point == null ? json : json.setAll(format.json(point));
-    }
+    private record Result(PointId id, @Nullable Hit point) {
+        JsonNode json(PointFormat format) {
+            ObjectNode json = PointFormat.idJson(id).put("present", point != null);
+            return point == null ? json : json.setAll(format.json(point));
+        }
 
-    private static String line(PointId id, @Nullable Hit point, PointFormat format) {
-        return point == null ? id + "  not found" : format.line(point);
+        String line(PointFormat format) {
+            return point == null ? id + "  not found" : format.line(point);
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.grape.model.filter.Filter;
 import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.KeyedId;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
@@ -194,6 +195,9 @@ final class SearchCommand extends PointsCommand {
         List<Hit> found = collection.retrieve(RetrieveRequest.of(List.of(target.id))
                 .withPayload(PayloadSelector.NONE)
                 .withVectors(VectorSelector.of(vectorName)));
+        if (found.size() > 1) {
+            throw KeyedId.ambiguous(found.getFirst().id(), "select one with --shard-key");
+        }
         Vector stored = found.isEmpty() ? null : found.getFirst().vectors().get(vectorName);
         if (stored == null) {
             String reason = found.isEmpty() ? " not found" : " has no vector '" + vectorName + "'";

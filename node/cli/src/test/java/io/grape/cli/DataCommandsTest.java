@@ -254,6 +254,8 @@ class DataCommandsTest {
                 .contains("sharding    custom");
         assertThat(run("collection shard-keys tenants --create 1 --create '1'")).contains("Created 2 of 2");
         run("upsert -c tenants --shard-key 1 --shard-key '1' {'id':1,'vector':[1]}");
+        assertThat(run("get -c tenants 1")).contains("key '1'", "key 1");
+        assertThat(run(ExitCode.REJECTED, "search -c tenants --id 1")).contains("ambiguous", "--shard-key");
         run(
                 "update -c tenants --shard-key 1 --atomic --batch [{'delete':{'filter':{}}},{'upsert':{'points':[{'id':2,'vector':[2]}]}}]");
 

@@ -72,6 +72,11 @@ class RecordedBackupTest {
                     path,
                     body,
                     recorded.get("status").asInt());
+            if (path.equals(FILMS + "/points/scroll") && body.equals("{\"with_vector\":true}")) {
+                // The scroll of 0.3.0 omitted the second point with id 1.
+                JsonNode omitted = result.withArrayProperty("points").remove(2);
+                assertMatches(omitted, Trees.fromJson("{\"id\": 1, \"shard_key\": \"zürich\"}"), path);
+            }
             assertMatches(result, recorded.path("result"), path + " " + body + " result");
         }
         assertThat(count("{\"key\": \"unnormalized\", \"match\": {\"text\": \"crème\"}}"))

@@ -218,16 +218,105 @@ class KeyedReadSystemTest {
     }
 
     @Test
-    void pagesReturnEachIdOnceButScrollAllReturnsEveryPoint() {
+    void pagesEndBetweenIdsAndReturnEveryPoint() {
         for (CollectionClient points : List.of(all, all.withShardKeys(new ShardKeySelector.Keys(KEYS)))) {
-            ScrollPage page = points.scroll(ScrollRequest.all().offset(IDS.get(55)));
-            assertThat(page.points()).extracting(Hit::id).isEqualTo(IDS.subList(55, 65));
+            ScrollPage page =
+                    points.scroll(ScrollRequest.all().offset(IDS.get(55)).limit(65));
+            assertThat(page.points()).hasSize(10 * KEYS.size());
             assertThat(page.nextOffset()).isEqualTo(IDS.get(65));
             assertThat(points.retrieve(RetrieveRequest.of(IDS.subList(55, 65)))).isEqualTo(page.points());
+            for (int limit : new int[] {1, 3, 6, 7}) {
+                assertPagesAreComplete(
+                        points, ScrollRequest.all().offset(IDS.get(190)).limit(limit));
+                assertPagesAreComplete(
+                        points,
+                        ScrollRequest.where(Filter.field("n").lt(3))
+                                .offset(IDS.get(180))
+                                .limit(limit));
+            }
             assertThat(describe(points.scrollAll(ScrollRequest.all().limit(97))))
                     .hasSize(KEYS.size() * IDS.size())
                     .doesNotHaveDuplicates();
         }
+    }
+
+    private static void assertPagesAreComplete(CollectionClient points, ScrollRequest request) {
+        List<Hit> seen = new ArrayList<>();
+        for (PointId offset = request.offset(); offset != null; ) {
+            ScrollPage page = points.scroll(request.offset(offset));
+            if (page.points().size() > request.limit()) {
+                assertThat(page.points())
+                        .extracting(Hit::id)
+                        .containsOnly(page.points().getFirst().id());
+            }
+            seen.addAll(page.points());
+            offset = page.nextOffset();
+        }
+        assertThat(describe(seen)).isEqualTo(describe(points.scrollAll(request.limit(999))));
+    }
+
+    @Test
+    void exampleMustBeUnambiguousAndExcludesOnlyItself() {
+        QueryRequest byId = QueryRequest.nearest(IDS.get(7)).where(Filter.hasId(7));
+        assertThatThrownBy(() -> all.query(byId)).hasMessageContaining("id 7 is ambiguous");
+        assertThatThrownBy(() -> all.query(QueryRequest.recommend(IDS.reversed(), List.of())))
+                .hasMessageContaining("ambiguous");
+        assertThatThrownBy(() -> reference.query(byId.lookupFrom(new LookupFrom("keyed", null))))
+                .hasMessageContaining("ambiguous");
+
+        QueryRequest ofKey = byId.lookupFrom(new LookupFrom("keyed", null, ShardKeySelector.of(KEY)));
+        for (List<Hit> hits : List.of(
+                all.query(ofKey).hits(),
+                hitsOf(all.queryGroups(ofKey.groupBy("key"))),
+                hitsOf(all.queryGroups(
+                        QueryRequest.rrf(ofKey.limit(1)).groupBy("key").groupSize(1))))) {
+            assertThat(hits).extracting(Hit::shardKey).hasSize(KEYS.size() - 1).doesNotContain(KEY);
+        }
+    }
+
+    @Test
+    void groupGetsTheLookupOfItsOnlyKey() {
+        GroupsRequest.Lookup keyed = GroupsRequest.Lookup.in("keyed");
+        assertThat(all.queryGroups(DENSE.groupBy("key").lookup(keyed)))
+                .hasSize(KEYS.size())
+                .allMatch(group ->
+                        group.lookup().shardKey().equals(group.hits().getFirst().shardKey()));
+
+        GroupsRequest mixed = DENSE.limit(2).groupBy("n").groupSize(100);
+        assertThat(all.queryGroups(mixed.lookup(keyed)))
+                .extracting(HitGroup::lookup)
+                .containsOnlyNulls();
+        assertThat(reference.queryGroups(mixed.lookup(keyed)))
+                .extracting(HitGroup::lookup)
+                .containsOnlyNulls();
+        assertThat(all.queryGroups(mixed.lookup(GroupsRequest.Lookup.in("reference"))))
+                .extracting(HitGroup::lookup)
+                .hasSize(2)
+                .doesNotContainNull();
+    }
+
+    @Test
+    void otherCollectionMayLackSomeKeysOfTheQuery() {
+        CollectionClient partial = client.on(client.createCollection("partial", SCHEMA.sharding(Sharding.BY_KEY)));
+        partial.createShardKey(KEY);
+        partial.withShardKey(KEY).upsert(pointsOf(KEY));
+        QueryRequest byId = QueryRequest.nearest(IDS.get(7)).lookupFrom(new LookupFrom("partial", null));
+        ShardKey absent = KEYS.getFirst();
+
+        assertThat(all.query(byId.shardKey(ShardKeySelector.of(absent, KEY))).hits())
+                .isNotEmpty();
+        assertThat(all.query(byId.shardKey(new ShardKeySelector.WithFallback(absent, KEY)))
+                        .hits())
+                .isNotEmpty();
+        assertFailsWith(ErrorCode.UNKNOWN_POINT, () -> all.withShardKey(absent).query(byId));
+        assertThat(all.withShardKey(absent)
+                        .query(byId.lookupFrom(new LookupFrom("reference", null)))
+                        .hits())
+                .isNotEmpty();
+        assertThat(all.queryGroups(DENSE.groupBy("key").lookup(GroupsRequest.Lookup.in("partial"))))
+                .filteredOn(group -> group.lookup() != null)
+                .extracting(group -> group.hits().getFirst().shardKey())
+                .containsExactly(KEY);
     }
 
     @Test

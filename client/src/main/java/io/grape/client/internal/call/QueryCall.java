@@ -104,15 +104,16 @@ public final class QueryCall implements StageTransport {
     }
 
     public ScrollPage scroll(ScrollRequest request) {
+        Coordinator coordinator = coordinator();
         if (strict != null) {
             strict.checkScroll(request);
         }
-        List<Hit> points = coordinator().scroll(request);
-        List<Position> positions = List.copyOf(firstPositions.values());
-        return points.size() > request.limit()
-                ? new ScrollPage(
-                        points.subList(0, request.limit()), points.getLast().id(), positions)
-                : new ScrollPage(points, null, positions);
+        long maxPoints = strict == null ? Long.MAX_VALUE : strict.mode().limit(StrictMode.Limit.MAX_QUERY_LIMIT);
+        Coordinator.Page page = coordinator.scroll(request, maxPoints);
+        List<Hit> points = page.hits().stream()
+                .map(hit -> hit.toHit(request.withVectors()))
+                .toList();
+        return new ScrollPage(points, page.nextOffset(), List.copyOf(firstPositions.values()));
     }
 
     public List<StageHit> scrollEveryPoint(ScrollRequest request, @Nullable IdPosition from) {
@@ -254,12 +255,16 @@ public final class QueryCall implements StageTransport {
         checkDeadline();
         long remainingNs = deadlineNs - System.nanoTime();
         CatalogClient catalog = new CatalogClient(router.withTimeout(remainingNs));
-        CollectionInfo other = collection.schema().sharding() == Sharding.BY_KEY
-                ? catalog.findKeyed(name).orElseGet(() -> catalog.get(name))
-                : catalog.get(name);
+        CollectionInfo other =
+                hasShardKeys() ? catalog.findKeyed(name).orElseGet(() -> catalog.get(name)) : catalog.get(name);
         return other.id() == collection.id()
                 ? this
                 : new QueryCall(router, other, RequestView.ANY_NAME, options, deadlineNs);
+    }
+
+    @Override
+    public boolean hasShardKeys() {
+        return collection.schema().sharding() == Sharding.BY_KEY;
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.grape.client.internal.query;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
@@ -27,13 +30,11 @@ import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -52,6 +53,14 @@ public final class Coordinator {
     private final QueryEvaluator evaluator;
     private final KeyResolver keys;
     private final @Nullable ShardKeySelector defaultKeys;
+
+    /**
+     * A page of a scroll.
+     *
+     * @param hits its points
+     * @param nextOffset the first id of the next page, or null
+     */
+    public record Page(List<StageHit> hits, @Nullable PointId nextOffset) {}
 
     /** Creates a coordinator that draws the seed of each random sample from {@code seeds}. */
     public Coordinator(StageTransport transport, LongSupplier seeds) {
@@ -85,14 +94,15 @@ public final class Coordinator {
 
     /** Returns the result of each query, in order. */
     public List<RankedHits> query(List<QueryRequest> requests) {
-        return evaluator.evaluate(resolve(requests), null, null);
+        return evaluator.evaluate(resolve(requests), null);
     }
 
-    private List<QueryRequest> resolve(List<QueryRequest> requests) {
+    private List<RestrictedQuery> resolve(List<QueryRequest> requests) {
         return InputResolver.resolve(
                 transport,
+                keys,
                 requests.stream()
-                        .map(request -> request.shardKey(keysOf(request.shardKey())))
+                        .map(request -> request.shardKey(orDefault(request.shardKey())))
                         .toList());
     }
 
@@ -116,7 +126,7 @@ public final class Coordinator {
 
     /** Returns the hits per key, ordered by each key's best hit. */
     public List<HitGroup> groups(GroupsRequest request) {
-        QueryRequest query = resolve(List.of(request.query())).getFirst();
+        RestrictedQuery query = resolve(List.of(request.query())).getFirst();
         Map<Object, Map<PointId, StageHit>> hitsByKey = new HitGrouper(evaluator, request, query).group();
         // A point with several keys was read once, but is returned once per key.
         Set<PointId> seen = new HashSet<>();
@@ -127,51 +137,67 @@ public final class Coordinator {
             seen.addAll(hits.keySet());
         }
         GroupsRequest.Lookup lookup = request.lookup();
-        Map<PointId, Hit> points = new HashMap<>();
-        if (lookup != null) {
-            List<PointId> ids = hitsByKey.keySet().stream()
-                    .flatMap(key -> idOf(key).stream())
-                    .toList();
-            points.putAll(new StageRunner(transport.to(lookup.collection()))
-                    .retrieve(new RetrieveRequest(
-                            ids,
-                            lookup.withPayload(),
-                            lookup.withVectors(),
-                            orDefault(request.query().shardKey()))));
-        }
+        Map<Object, Hit> attached =
+                lookup == null ? Map.of() : GroupLookup.find(transport.to(lookup.collection()), lookup, hitsByKey);
         List<HitGroup> groups = new ArrayList<>();
         hitsByKey.forEach((key, hits) -> groups.add(new HitGroup(
                 key,
                 hits.values().stream()
-                        .map(hit -> hit.toHit(query.withVectors()))
+                        .map(hit -> hit.toHit(query.request().withVectors()))
                         .toList(),
-                lookup == null ? null : idOf(key).map(points::get).orElse(null))));
+                attached.get(key))));
         return groups;
-    }
-
-    private static Optional<PointId> idOf(Object key) {
-        if (key instanceof Number number) {
-            return number.doubleValue() < 0 ? Optional.empty() : Optional.of(PointId.of(number.longValue()));
-        }
-        return Optional.ofNullable(PointId.tryParseUuid(key.toString())).map(PointId::of);
     }
 
     /** Returns the points that exist, in request order. */
     public List<Hit> retrieve(RetrieveRequest request) {
-        Map<PointId, Hit> found = runner.retrieve(request.shardKey(orDefault(request.shardKey())));
-        return request.ids().stream().filter(found::containsKey).map(found::get).toList();
-    }
-
-    /** Returns a page. In id order, it is followed by the first point of the next page, if there is one. */
-    public List<Hit> scroll(ScrollRequest request) {
-        Stage.Points stage = scrollStage(request);
-        return runner.run(request.orderBy() == null ? stage.distinct() : stage).stream()
+        Map<PointId, List<StageHit>> found = runner.retrieve(request.shardKey(orDefault(request.shardKey())));
+        return request.ids().stream()
+                .flatMap(id -> found.getOrDefault(id, List.of()).stream())
                 .map(hit -> hit.toHit(request.withVectors()))
                 .toList();
     }
 
     /**
-     * Like {@link #scroll}, but returns every point of an id that several shard keys have, and may use several snapshots.
+     * Returns a page. In id order it ends between two ids, because an offset names no shard key.
+     *
+     * @param maxPoints strict mode's limit for a page whose only id has more points than the request asks for
+     */
+    public Page scroll(ScrollRequest request, long maxPoints) {
+        Stage.Points stage = scrollStage(request);
+        List<StageHit> hits = runner.run(stage);
+        if (hits.size() <= request.limit()) {
+            return new Page(hits, null);
+        }
+        PointId last = hits.getLast().pointId();
+        List<StageHit> earlier =
+                hits.stream().takeWhile(hit -> !hit.pointId().equals(last)).toList();
+        return earlier.isEmpty() ? pageOfOneId(stage.request(), last, maxPoints) : new Page(earlier, last);
+    }
+
+    private Page pageOfOneId(QueryRequest query, PointId id, long maxPoints) {
+        int limit = Math.clamp(maxPoints, 1, Integer.MAX_VALUE - 1);
+        List<StageHit> hits;
+        try {
+            hits = runner.run(Stage.Points.among(List.of(id), query.limit(limit + 1)));
+        } catch (GrapeException failure) {
+            throw failure.code() == ErrorCode.MESSAGE_TOO_LARGE ? needsKey(id, failure.getMessage()) : failure;
+        }
+        if (hits.size() > limit) {
+            throw needsKey(id, "max_query_limit is " + limit);
+        }
+        QueryRequest idsOnly = query.withPayload(PayloadSelector.NONE).withVectors(VectorSelector.NONE);
+        List<StageHit> next = runner.run(Stage.Points.of(idsOnly).page(IdPosition.after(id), 1));
+        return new Page(hits, next.isEmpty() ? null : next.getFirst().pointId());
+    }
+
+    private static GrapeException needsKey(PointId id, @Nullable String reason) {
+        return ModelException.badRequest("the points that share id " + id + " do not fit in one page (" + reason
+                + "); scroll one shard key at a time, with shard_key");
+    }
+
+    /**
+     * Returns a page in id order, followed by the first point of the next one. It may end within an id, and use several snapshots.
      *
      * @param from replaces the request's offset, unless it is null
      */

@@ -39,6 +39,7 @@ final class HitGrouper {
 
     private final QueryEvaluator evaluator;
     private final PayloadPath path;
+    private final RestrictedQuery resolved;
     private final QueryRequest query;
     private Grouping grouping;
     private Metric metric = Metric.DOT;
@@ -47,11 +48,12 @@ final class HitGrouper {
     /** The hits selected so far, best first. */
     private List<StageHit> best = new ArrayList<>();
 
-    /** Creates a grouper for {@code query}, which is the request's query with its inputs resolved. */
-    HitGrouper(QueryEvaluator evaluator, GroupsRequest request, QueryRequest query) {
+    /** Creates a grouper for the request's query with its inputs resolved, whose restriction may only exclude points. */
+    HitGrouper(QueryEvaluator evaluator, GroupsRequest request, RestrictedQuery resolved) {
         this.evaluator = evaluator;
         this.path = request.groupBy();
-        this.query = query;
+        this.resolved = resolved;
+        this.query = resolved.request();
         this.grouping = new Grouping(query.limit(), request.groupSize(), List.of());
     }
 
@@ -89,7 +91,7 @@ final class HitGrouper {
         Set<Object> complete = new HashSet<>(groups().keySet());
         unfilledKeys().forEach(complete::remove);
         if (lacksKeys()) {
-            StageRunner.Merged found = evaluator.evaluateGrouped(query, path, grouping);
+            StageRunner.Merged found = evaluator.evaluateGrouped(resolved, path, grouping);
             metric = found.metric();
             add(found.hits());
             boolean hasAllHits = lacksKeys() && found.plans().values().stream().allMatch(StagePlan::exact);
@@ -102,7 +104,7 @@ final class HitGrouper {
                 grouping.keys().stream().filter(key -> !complete.contains(key)).toList();
         if (!incomplete.isEmpty()) {
             add(evaluator
-                    .evaluateGrouped(query, path, grouping.among(incomplete))
+                    .evaluateGrouped(resolved, path, grouping.among(incomplete))
                     .hits());
         }
     }
@@ -230,16 +232,21 @@ final class HitGrouper {
     }
 
     private List<StageHit> runRestricted(QueryRequest request, IdRestriction restriction) {
-        return hasShardKeys ? run(request, restriction) : run(request.where(restriction.toFilter()));
+        if (!hasShardKeys) {
+            return run(request.where(restriction.toFilter()));
+        }
+        IdRestriction examples = resolved.restriction();
+        return run(request, examples == null ? restriction : restriction.without(examples.storedIds()));
     }
 
     private List<StageHit> run(QueryRequest request) {
-        return run(request, null);
+        return run(request, resolved.restriction());
     }
 
     private List<StageHit> run(QueryRequest request, @Nullable IdRestriction restriction) {
-        RankedHits result =
-                evaluator.evaluate(List.of(request), path, restriction).getFirst();
+        RankedHits result = evaluator
+                .evaluate(List.of(new RestrictedQuery(request, restriction)), path)
+                .getFirst();
         hasShardKeys |= result.hits().stream().anyMatch(hit -> hit.keyedId() != null);
         metric = result.metric();
         return result.hits();

@@ -8,14 +8,15 @@ import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKeySelector;
-import io.grape.model.query.Hit;
 import io.grape.model.query.LookupFrom;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.stage.IdRestriction;
 import io.grape.model.stage.StageHit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,62 +34,93 @@ final class InputResolver {
     private static final int MAX_EXAMPLE_BYTES = 16 << 20;
 
     private final StageTransport transport;
+    private final KeyResolver ownKeys;
     private final Map<String, StageTransport> collections = new HashMap<>();
     private final Map<Source, List<PointId>> wanted = new LinkedHashMap<>();
-    private final Map<Source, Map<PointId, Hit>> found = new HashMap<>();
+    private final Map<Source, Map<PointId, List<StageHit>>> found = new HashMap<>();
 
+    /** With {@code isInherited}, the keys are those of the query, because {@code lookup_from} names none. */
     private record Source(
             StageTransport collection,
             String vector,
-            @Nullable ShardKeySelector keys) {}
+            @Nullable ShardKeySelector keys,
+            boolean isInherited) {}
 
-    private InputResolver(StageTransport transport) {
+    /** The examples that a query must not return. It needs the stored id of one whose id may also exist under another key. */
+    private record Excluded(Set<PointId> ids, Set<PointId> storedIds) {}
+
+    private InputResolver(StageTransport transport, KeyResolver ownKeys) {
         this.transport = transport;
+        this.ownKeys = ownKeys;
     }
 
-    /** Returns requests without ids as inputs, whose filters exclude the referenced points of this collection. */
-    static List<QueryRequest> resolve(StageTransport transport, List<QueryRequest> requests) {
-        InputResolver resolver = new InputResolver(transport);
+    /** Returns queries without ids as inputs, which exclude the referenced points of this collection. */
+    static List<RestrictedQuery> resolve(StageTransport transport, KeyResolver keys, List<QueryRequest> requests) {
+        InputResolver resolver = new InputResolver(transport, keys);
         requests.forEach(request -> resolver.collect(request, request.shardKey()));
-        if (resolver.wanted.isEmpty()) {
-            return requests;
-        }
-        resolver.wanted.forEach((source, ids) -> resolver.found.put(source, readExamples(source, ids)));
-        List<QueryRequest> resolved = new ArrayList<>();
-        for (QueryRequest request : requests) {
-            Set<PointId> excluded = new LinkedHashSet<>();
-            QueryRequest replaced = resolver.replace(request, request.shardKey(), excluded);
-            resolved.add(excluded.isEmpty() ? replaced : replaced.where(Filter.not(Filter.hasId(excluded))));
-        }
-        return resolved;
+        resolver.wanted.forEach((source, ids) -> resolver.found.put(source, resolver.readExamples(source, ids)));
+        return requests.stream().map(resolver::finish).toList();
     }
 
-    private static Map<PointId, Hit> readExamples(Source source, List<PointId> ids) {
+    private RestrictedQuery finish(QueryRequest request) {
+        QueryRequest keyed = request.shardKey(ownKeys.resolve(request.shardKey()));
+        if (wanted.isEmpty()) {
+            return new RestrictedQuery(keyed, null);
+        }
+        Excluded excluded = new Excluded(new LinkedHashSet<>(), new LinkedHashSet<>());
+        QueryRequest replaced = replace(keyed, request.shardKey(), excluded);
+        return new RestrictedQuery(
+                excluded.ids().isEmpty() ? replaced : replaced.where(Filter.not(Filter.hasId(excluded.ids()))),
+                excluded.storedIds().isEmpty() ? null : new IdRestriction(List.copyOf(excluded.storedIds()), true));
+    }
+
+    private Map<PointId, List<StageHit>> readExamples(Source source, List<PointId> ids) {
         try {
             return retrieve(source, ids, VectorSelector.of(source.vector()));
         } catch (GrapeException failure) {
             if (failure.code() == ErrorCode.UNKNOWN_VECTOR) {
                 // As in Qdrant, an unknown point is reported before an unknown vector.
-                Map<PointId, Hit> existing = retrieve(source, ids, VectorSelector.NONE);
+                Map<PointId, List<StageHit>> existing = retrieve(source, ids, VectorSelector.NONE);
                 ids.forEach(id -> requirePoint(existing, id));
             }
             throw failure;
         }
     }
 
-    private static Map<PointId, Hit> retrieve(Source source, List<PointId> ids, VectorSelector vectors) {
-        return new StageRunner(source.collection())
-                .retrieve(new RetrieveRequest(ids, PayloadSelector.NONE, vectors, source.keys()));
+    private Map<PointId, List<StageHit>> retrieve(Source source, List<PointId> ids, VectorSelector vectors) {
+        var request = new RetrieveRequest(ids, PayloadSelector.NONE, vectors, keysOf(source));
+        // If there are more points than ids, the first extra one shows an ambiguous id.
+        Map<PointId, List<StageHit>> points = new StageRunner(source.collection())
+                .retrieve(request, request.ids().size() + 1);
+        points.forEach((id, sameId) -> {
+            if (sameId.size() > 1) {
+                throw KeyedId.ambiguous(id, "name one shard_key in the query or in lookup_from");
+            }
+        });
+        return points;
     }
 
-    private static Hit requirePoint(Map<PointId, Hit> points, PointId id) {
-        Hit point = points.get(id);
-        if (point == null) {
+    /** Another collection may have only some of the query's keys, or no custom sharding. */
+    private @Nullable ShardKeySelector keysOf(Source source) {
+        if (source.collection().equals(transport)) {
+            return ownKeys.resolve(source.keys());
+        }
+        if (source.isInherited() && !source.collection().hasShardKeys()) {
+            return null;
+        }
+        return source.isInherited() && source.keys() instanceof ShardKeySelector.Keys named
+                ? new ShardKeySelector.Keys(new KeyResolver(source.collection()).existing(named.keys()))
+                : source.keys();
+    }
+
+    private static StageHit requirePoint(Map<PointId, List<StageHit>> points, PointId id) {
+        List<StageHit> sameId = points.get(id);
+        if (sameId == null) {
             throw new GrapeException(
                     ErrorCode.UNKNOWN_POINT,
                     "No point with id " + id + " found; check the id, or pass a vector instead");
         }
-        return point;
+        return sameId.getFirst();
     }
 
     private void collect(QueryRequest request, @Nullable ShardKeySelector keys) {
@@ -105,18 +137,19 @@ final class InputResolver {
     private Source sourceOf(QueryRequest request, @Nullable ShardKeySelector keys) {
         LookupFrom lookup = request.lookupFrom();
         if (lookup == null) {
-            return new Source(transport, request.using(), keys);
+            return new Source(transport, request.using(), keys, true);
         }
         StageTransport collection = collections.computeIfAbsent(lookup.collection(), transport::to);
         return new Source(
                 collection,
                 Objects.requireNonNullElse(lookup.vector(), request.using()),
-                lookup.shardKey() == null && collection.equals(transport) ? keys : lookup.shardKey());
+                lookup.shardKey() == null ? keys : lookup.shardKey(),
+                lookup.shardKey() == null);
     }
 
-    private QueryRequest replace(QueryRequest request, @Nullable ShardKeySelector keys, Set<PointId> excluded) {
+    private QueryRequest replace(QueryRequest request, @Nullable ShardKeySelector keys, Excluded excluded) {
         UnaryOperator<VectorInput> vectors =
-                input -> input instanceof PointId id ? vectorOf(sourceOf(request, keys), id, keys, excluded) : input;
+                input -> input instanceof PointId id ? vectorOf(sourceOf(request, keys), id, excluded) : input;
         UnaryOperator<Query.Pair> pairs =
                 pair -> new Query.Pair(vectors.apply(pair.positive()), vectors.apply(pair.negative()));
         UnaryOperator<Query.ScoredExample> examples =
@@ -155,17 +188,19 @@ final class InputResolver {
         }
     }
 
-    private Vector vectorOf(Source source, PointId id, @Nullable ShardKeySelector keys, Set<PointId> excluded) {
-        Hit point = requirePoint(found.getOrDefault(source, Map.of()), id);
+    private Vector vectorOf(Source source, PointId id, Excluded excluded) {
+        StageHit point = requirePoint(found.getOrDefault(source, Map.of()), id);
         Vector vector = point.vectors().get(source.vector());
         if (vector == null) {
             throw ModelException.badRequest("point " + id + " has no vector " + Checks.quote(source.vector())
                     + "; choose another point or vector");
         }
-        boolean isUnderOtherKey =
-                keys instanceof ShardKeySelector.Keys named && !named.keys().contains(point.shardKey());
-        if (source.collection().equals(transport) && !isUnderOtherKey) {
-            excluded.add(id);
+        if (source.collection().equals(transport)) {
+            if (source.isInherited()) {
+                excluded.ids().add(id);
+            } else {
+                excluded.storedIds().add(point.id());
+            }
         }
         return vector;
     }

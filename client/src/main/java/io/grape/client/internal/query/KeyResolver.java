@@ -34,8 +34,15 @@ final class KeyResolver {
     }
 
     boolean exists(ShardKey key) {
-        return send(new Stage.Keys(ShardKeySelector.of(key), 0)).stream()
-                .anyMatch(found -> found.keys().contains(key));
+        return existing(List.of(key)).contains(key);
+    }
+
+    /** Returns those of the keys that exist. */
+    List<ShardKey> existing(List<ShardKey> keys) {
+        return send(new Stage.Keys(new ShardKeySelector.Keys(keys), 0)).stream()
+                .flatMap(found -> found.keys().stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns all keys: numbers, then strings, each ascending. */

@@ -108,6 +108,7 @@ final class PageReconciler {
                     return known == null || known.version() != hit.version();
                 })
                 .map(StageHit::pointId)
+                .distinct()
                 .toList();
     }
 
@@ -116,8 +117,7 @@ final class PageReconciler {
     }
 
     private Stage.Points copy(QueryRequest request, List<Map<PointId, Float>> ids, boolean isListing) {
-        return new Stage.Points(
-                request, ids, stage.from(), 0, null, null, null, stage.restriction(), stage.distinctIds(), isListing);
+        return new Stage.Points(request, ids, stage.from(), 0, null, null, null, stage.restriction(), isListing);
     }
 
     private static GrapeException tooManyPoints(int maxPoints) {

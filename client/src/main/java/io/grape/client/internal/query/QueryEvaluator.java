@@ -69,11 +69,10 @@ final class QueryEvaluator {
         this.seeds = seeds;
     }
 
-    /** Evaluates requests whose inputs are all vectors. Hits carry their keys at {@code groupBy}, if it is given. */
-    List<RankedHits> evaluate(
-            List<QueryRequest> requests, @Nullable PayloadPath groupBy, @Nullable IdRestriction restriction) {
-        return evaluateLevel(requests.stream()
-                .map(request -> new Node("query", request, groupBy, restriction))
+    /** Evaluates queries. Hits carry their keys at {@code groupBy}, if it is given. */
+    List<RankedHits> evaluate(List<RestrictedQuery> queries, @Nullable PayloadPath groupBy) {
+        return evaluateLevel(queries.stream()
+                .map(query -> new Node("query", query.request(), groupBy, query.restriction()))
                 .toList());
     }
 
@@ -83,13 +82,12 @@ final class QueryEvaluator {
     }
 
     /** Evaluates a request as one stage that limits the hits per key. */
-    StageRunner.Merged evaluateGrouped(QueryRequest request, PayloadPath groupBy, Grouping grouping) {
+    StageRunner.Merged evaluateGrouped(RestrictedQuery query, PayloadPath groupBy, Grouping grouping) {
         // The stage ranks its rows in batches. With a seed of over 32 bits, a sample's priorities depend only on the
         // ids.
         long seed = seeds.getAsLong() >>> 1 | 1L << 62;
-        return runner.run(List.of(
-                        new Stage.Points(request.lookupFrom(null), List.of(), null, seed, groupBy, null, grouping)))
-                .getFirst();
+        var stage = new Stage.Points(query.request().lookupFrom(null), List.of(), null, seed, groupBy, null, grouping);
+        return runner.run(List.of(stage.restriction(query.restriction()))).getFirst();
     }
 
     /** Accounts for a request that copies the conditions and vector names of another one. */
@@ -156,8 +154,7 @@ final class QueryEvaluator {
             prefetched.add(scores);
         }
         long seed = request.query() instanceof Query.Sample ? seeds.getAsLong() : 0;
-        return new Stage.Points(
-                request, prefetched, null, seed, node.groupBy(), null, null, node.restriction(), false, false);
+        return new Stage.Points(request, prefetched, null, seed, node.groupBy(), null, null, node.restriction(), false);
     }
 
     private List<StageHit> finish(Node node, StageRunner.Merged merged, List<GroupPlan> plans) {

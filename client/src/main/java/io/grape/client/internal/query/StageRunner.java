@@ -5,7 +5,6 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.PointId;
-import io.grape.model.query.Hit;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
@@ -19,13 +18,13 @@ import io.grape.model.stage.StagePlan;
 import io.grape.model.stage.StageResult;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs stages and merges the groups' hits. Limits the memory that one call accumulates. */
@@ -43,21 +42,24 @@ final class StageRunner {
         this.transport = transport;
     }
 
-    /** Returns the points that exist, by the application's id. */
-    Map<PointId, Hit> retrieve(RetrieveRequest request) {
+    /** Returns the points that exist, by the application's id. An id has one point for each shard key that uses it. */
+    Map<PointId, List<StageHit>> retrieve(RetrieveRequest request) {
+        return retrieve(request, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #retrieve(RetrieveRequest)}, but may stop after {@code limit} points. */
+    Map<PointId, List<StageHit>> retrieve(RetrieveRequest request, int limit) {
         RetrieveRequest resolved = request.shardKey(new KeyResolver(transport).resolve(request.shardKey()));
+        Function<List<PointId>, Stage.Points> stageOf =
+                ids -> lookup(ids, resolved).page(null, limit);
         List<StageHit> hits;
         if (request.ids().size() > MessageLimits.MAX_PAGE_POINTS) {
-            hits = readPages(request.ids(), ids -> lookup(ids, resolved));
-            reconcile(lookup(request.ids(), resolved), hits);
+            hits = readPages(request.ids(), stageOf);
+            reconcile(stageOf.apply(request.ids()), hits);
         } else {
-            hits = request.ids().isEmpty() ? List.of() : run(lookup(request.ids(), resolved));
+            hits = request.ids().isEmpty() ? List.of() : run(stageOf.apply(request.ids()));
         }
-        Map<PointId, Hit> found = new HashMap<>();
-        for (StageHit hit : hits) {
-            found.put(hit.pointId(), hit.toHit(request.withVectors()));
-        }
-        return found;
+        return hits.stream().collect(Collectors.groupingBy(StageHit::pointId));
     }
 
     /** Returns the stage that reads some of a request's ids. */
@@ -66,7 +68,7 @@ final class StageRunner {
                 .shardKey(request.shardKey())
                 .withPayload(request.withPayload())
                 .withVectors(request.withVectors());
-        return Stage.Points.among(ids, query.limit(ids.size())).distinct();
+        return Stage.Points.among(ids, query.limit(Integer.MAX_VALUE));
     }
 
     List<StageHit> run(Stage.Points stage) {
@@ -212,8 +214,7 @@ final class StageRunner {
         List<StageHit> best = Ranking.best(
                 hits,
                 Ranking.of(stage, metric),
-                hit -> Arrays.asList(
-                        stage.distinctIds() ? hit.pointId() : hit.id(), isSample ? null : hit.orderValue()),
+                hit -> Arrays.asList(hit.id(), isSample ? null : hit.orderValue()),
                 stage.request().limit());
         if (isSample) {
             best.replaceAll(hit -> hit.rescored(hit.score()));

@@ -14,6 +14,11 @@ public interface StageTransport {
     /** Returns the transport for a collection name or alias, which is this one if it names the same collection. */
     StageTransport to(String collection);
 
+    /** Returns whether the collection has custom sharding. */
+    default boolean hasShardKeys() {
+        return false;
+    }
+
     /** Returns whether a stage reads one shard key or the only data group, and so must see atomic writes whole. */
     default boolean needsOneSnapshot(Stage stage) {
         return false;

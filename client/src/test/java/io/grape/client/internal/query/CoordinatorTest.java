@@ -184,7 +184,9 @@ class CoordinatorTest {
                 new StageResult.Points(List.of(hit(1, 1)), Metric.DOT, IdPosition.first(PointId.of(3)), PLAN),
                 points(hit(2, 1), hit(4, 1)));
         reply(points(hit(3, 1)), points(hit(4, 1)));
-        assertThat(coordinator.scroll(ScrollRequest.all())).extracting(Hit::id).isEqualTo(PointId.list(1, 2, 3, 4));
+        assertThat(coordinator.scroll(ScrollRequest.all(), 10).hits())
+                .extracting(StageHit::id)
+                .isEqualTo(PointId.list(1, 2, 3, 4));
         assertThat(sent(1).from()).isEqualTo(IdPosition.first(PointId.of(3)));
     }
 

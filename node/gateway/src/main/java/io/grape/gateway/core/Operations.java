@@ -3,14 +3,18 @@ package io.grape.gateway.core;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.Position;
+import io.grape.client.collection.ScrollPage;
 import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
@@ -88,6 +92,24 @@ public final class Operations {
     /** Commits a schema change, and returns its operation id: the new version of the schema. */
     public static long alter(CollectionClient collection, SchemaChange change) {
         return collection.alter(List.of(change)).schema().version();
+    }
+
+    /** Reads a page. If a page of several shard keys exceeds the heap, a lower limit may not help, so the error asks for a key. */
+    public static ScrollPage scroll(CollectionClient collection, ScrollRequest request) {
+        try {
+            return collection.scroll(request);
+        } catch (ApiException failure) {
+            boolean spansKeys = request.shardKey() == null
+                    || (request.shardKey() instanceof ShardKeySelector.Keys named
+                            && named.keys().size() > 1);
+            if (failure.status() == 413
+                    && spansKeys
+                    && collection.collection().schema().sharding() == Sharding.BY_KEY) {
+                throw new ApiException(
+                        400, failure.getMessage() + ", or scroll one shard key at a time, with shard_key");
+            }
+            throw failure;
+        }
     }
 
     /** Returns the operation id of a write: its highest log index in any group. */

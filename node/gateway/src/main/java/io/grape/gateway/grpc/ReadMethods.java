@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grape.client.CollectionClient;
 import io.grape.client.collection.ScrollPage;
 import io.grape.codecs.Role;
+import io.grape.gateway.core.Operations;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
@@ -103,8 +104,8 @@ final class ReadMethods {
 
     private static void scroll(RpcCall call) {
         ScrollRequest request = ReadCodec.decodeScroll(call.body());
-        ScrollPage page = call.collection(request.limit(), request.withPayload(), request.withVectors())
-                .scroll(request);
+        ScrollPage page = Operations.scroll(
+                call.collection(request.limit(), request.withPayload(), request.withVectors()), request);
         call.result(PointMessages.retrieved(page.points()));
         if (page.nextOffset() != null) {
             call.reply("next_page_offset", PointMessages.id(page.nextOffset()));

@@ -16,6 +16,7 @@ import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
 import io.grape.model.json.ResultCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.query.DistanceMatrix;
 import io.grape.model.query.FacetRequest;
@@ -113,6 +114,9 @@ final class ReadRoutes {
         if (points.isEmpty()) {
             throw new ApiException(404, "Not found: No point with id " + id + " found");
         }
+        if (points.size() > 1) {
+            throw KeyedId.ambiguous(id, "use POST /collections/{name}/points with a shard_key");
+        }
         return points.get(0);
     }
 
@@ -128,8 +132,8 @@ final class ReadRoutes {
 
     private static JsonNode scroll(RestCall call) {
         ScrollRequest request = ReadCodec.decodeScroll(call.body());
-        ScrollPage page = call.collection(request.limit(), request.withPayload(), request.withVectors())
-                .scroll(request);
+        ScrollPage page = Operations.scroll(
+                call.collection(request.limit(), request.withPayload(), request.withVectors()), request);
         ObjectNode result =
                 Trees.object("points", records(page.points(), request.withPayload(), request.withVectors()));
         return result.set(

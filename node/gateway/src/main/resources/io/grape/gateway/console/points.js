@@ -45,10 +45,10 @@ export function pointBrowser(path, { open, findSimilar, onSelected }, pageSignal
   const shardKey = h('input', { ariaLabel: 'Shard key', placeholder: 'All shard keys', spellcheck: false });
   let shown = { selection: {}, offsets: [] };
 
-  /** `offsets` holds the first id of each page from the second to the one to show. */
+  /** `offsets` holds the first id and the number of earlier points for each page from the second to the one to show. */
   async function page(selection, total, offsets, signal) {
     const { points, next_page_offset: next } =
-      await post(`${path}/points/scroll`, { ...selection, limit: PAGE_SIZE, offset: offsets.at(-1) }, signal);
+      await post(`${path}/points/scroll`, { ...selection, limit: PAGE_SIZE, offset: offsets.at(-1)?.id }, signal);
     if (points.length === 0 && offsets.length > 0) {
       return page(selection, total, offsets.slice(0, -1), signal);
     }
@@ -62,14 +62,13 @@ export function pointBrowser(path, { open, findSimilar, onSelected }, pageSignal
     }
     const button = (label, disabled, target) =>
       h('button.small', { disabled, onclick: () => present((latest) => page(selection, total, target, latest)) }, label);
-    const skipped = offsets.length * PAGE_SIZE;
+    const skipped = offsets.at(-1)?.skipped ?? 0;
     return [
-      ...(spansKeys ? [h('div.toolbar', {}, muted('An id under several shard keys is listed once. Enter a key to see all its points.'))] : []),
       pointTable(points, open, findSimilar && ((point) => findSimilar(point, selection.filter))),
       h('footer', {}, `${count(skipped + 1)}–${count(skipped + points.length)} of ${plural(total, 'point')}`,
         h('div.actions', {},
           button('Previous', offsets.length === 0, offsets.slice(0, -1)),
-          button('Next', next == null, [...offsets, next]))),
+          button('Next', next == null, [...offsets, { id: next, skipped: skipped + points.length }]))),
     ];
   }
 

@@ -10,7 +10,6 @@ import io.grape.vectors.model.Row;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.query.StoreView;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -24,9 +23,6 @@ final class KeyedIdScan {
     /** A cursor takes this many steps towards a position before it searches for it instead. */
     private static final int STEPS_BEFORE_SEEK = 64;
 
-    /** Greater than the prefix of every key. */
-    private static final long AFTER_ALL_KEYS = -1;
-
     private final StageContext context;
     private final Stage.Points stage;
     private final RowSelection selection;
@@ -36,8 +32,8 @@ final class KeyedIdScan {
     private final Runnable onRow;
     private final Row scratch = new Row();
 
-    /** The first rows so far. With distinct ids, all positions of an id count as one. */
-    private final TreeMap<IdPosition, Integer> page;
+    /** The first rows so far. */
+    private final TreeMap<IdPosition, Integer> page = new TreeMap<>();
 
     KeyedIdScan(StageContext context, Stage.Points stage, RowSelection selection, int limit, Runnable onRow) {
         this.context = context;
@@ -47,7 +43,6 @@ final class KeyedIdScan {
         this.from = Objects.requireNonNullElse(stage.from(), IdPosition.first(PointId.of(0)));
         this.limit = limit;
         this.onRow = onRow;
-        this.page = stage.distinctIds() ? new TreeMap<>(Comparator.comparing(IdPosition::id)) : new TreeMap<>();
     }
 
     /** Returns the first selected rows in id order. */
@@ -111,15 +106,10 @@ final class KeyedIdScan {
         while (walk.row != StoreView.NO_ROW
                 && (onlyId == null || onlyId.equals(walk.position.id()))
                 && (page.size() < limit || walk.position.compareTo(page.lastKey()) < 0)) {
-            boolean isSelected = selection.test(walk.row);
-            if (isSelected) {
+            if (selection.test(walk.row)) {
                 offer(walk.row, walk.position);
             }
-            if (isSelected && stage.distinctIds()) {
-                walk.skipTo(new IdPosition(walk.position.id(), AFTER_ALL_KEYS));
-            } else {
-                walk.step();
-            }
+            walk.step();
         }
     }
 
@@ -127,12 +117,7 @@ final class KeyedIdScan {
         if (position.compareTo(from) < 0) {
             return;
         }
-        Integer sameId = page.get(position);
-        if (sameId == null || position.compareTo(context.positionOf(sameId, scratch)) < 0) {
-            // A put alone would keep the old position as the map's key.
-            page.remove(position);
-            page.put(position, row);
-        }
+        page.put(position, row);
         if (page.size() > limit) {
             page.pollLastEntry();
         }

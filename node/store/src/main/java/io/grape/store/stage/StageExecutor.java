@@ -168,9 +168,7 @@ public final class StageExecutor {
         IdPosition next = null;
         for (RowRanker.Entry entry : entries) {
             if (isPaged && (hits.size() == pagePoints || bytes >= pageEnd)) {
-                IdPosition omitted = context.positionOf(entry.row(), scratch);
-                // Otherwise another group could return the id in this page, and this group again in the next.
-                next = stage.distinctIds() ? IdPosition.first(omitted.id()) : omitted;
+                next = context.positionOf(entry.row(), scratch);
                 break;
             }
             hits.add(reader.read(entry));

@@ -82,8 +82,8 @@ class KeyedIdScanTest {
     }
 
     @Test
-    void pageSkipsTheOtherKeysOfAnId() {
-        assertFindsWithoutScan(Stage.Points.of(PAGE).distinct(), PointId.list(1, 2, 3));
+    void pageAfterAnIdSkipsAllItsKeys() {
+        assertFindsWithoutScan(Stage.Points.of(PAGE).page(IdPosition.after(PointId.of(1)), 3), PointId.list(2, 2, 2));
     }
 
     @Test
@@ -96,16 +96,14 @@ class KeyedIdScanTest {
     @Test
     void retrievalWithoutAKeySearchesForEachId() {
         assertFindsWithoutScan(
-                Stage.Points.among(List.of(UUIDS.get(1500), PointId.of(9), PointId.of(2)), PAGE)
-                        .distinct(),
-                List.of(PointId.of(2), UUIDS.get(1500)));
+                Stage.Points.among(List.of(UUIDS.get(1500), PointId.of(9), UUIDS.get(2)), PAGE),
+                List.of(UUIDS.get(2), UUIDS.get(1500)));
     }
 
     @Test
-    void shortenedPageContinuesWithinAnIdUnlessIdsAreDistinct() {
+    void shortenedPageContinuesWithinAnId() {
         Stage.Points stage = Stage.Points.of(PAGE);
         assertThat(run(stage.page(run(stage, 2).next(), 1), 2).hits().getFirst().keyedId())
                 .isEqualTo(run(stage, 3).hits().getLast().keyedId());
-        assertThat(run(stage.distinct(), 2).next()).isEqualTo(IdPosition.first(PointId.of(3)));
     }
 }

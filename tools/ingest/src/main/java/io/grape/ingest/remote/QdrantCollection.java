@@ -118,7 +118,7 @@ record QdrantCollection(
         });
     }
 
-    /** Scrolls one shard key after the other, because a scroll of several returns an id that they share only once. */
+    /** Scrolls one shard key after the other, because Qdrant's scroll of several returns an id that they share only once. */
     private final class Scroll implements Scan {
         private final Deque<Optional<ShardKey>> keys = new ArrayDeque<>();
         private final String start;
