@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * depends on the tokens, so they may change only with a feature version. Not thread-safe.
  *
  * <p>With the multilingual tokenizer, a run of Chinese, Japanese or Korean characters is stored as its characters and their
- * adjacent pairs, and is searched for by its pairs. Unlike a dictionary, this finds a word in any context.
+ * adjacent pairs, and is searched for by its pairs. Unlike a dictionary, this finds a word in any context. A condition
+ * that needs all its words omits the pairs that span two {@linkplain CjkWords words}, so that those need not be adjacent.
  *
  * <p>With the prefix tokenizer, a document token stands for all of its prefixes. They are not expanded, because their
  * total length is quadratic.
@@ -52,6 +53,13 @@ public final class TextAnalyzer {
     private final boolean normalizesUnicode;
     private final Chain documents;
     private final Chain withStopwords;
+
+    /** The tokens of a run of Chinese, Japanese or Korean characters. A character that is in no pair is always a token. */
+    private enum Grams {
+        CHARACTERS_AND_PAIRS,
+        PAIRS,
+        PAIRS_WITHIN_WORDS
+    }
 
     private record Chain(Tokenizer source, TokenStream result) {}
 
@@ -89,7 +97,7 @@ public final class TextAnalyzer {
 
     /** Tests the tokens of stored text in order, without collecting them, and returns whether one passed. */
     public boolean anyDocumentToken(String text, Predicate<String> test) {
-        return anyToken(documents, text, true, test);
+        return anyToken(documents, text, Grams.CHARACTERS_AND_PAIRS, test);
     }
 
     /**
@@ -98,16 +106,16 @@ public final class TextAnalyzer {
      * @throws ModelException if there are too many
      */
     public List<String> queryTokens(String text) {
-        return queryTokens(text, false);
+        return queryTokens(text, Grams.PAIRS);
     }
 
-    private List<String> queryTokens(String text, boolean isPhrase) {
+    private List<String> queryTokens(String text, Grams grams) {
         if (!normalizesUnicode) {
-            return collect(withStopwords, text, isPhrase);
+            return collect(withStopwords, text, grams);
         }
-        List<String> tokens = collect(documents, text, isPhrase);
+        List<String> tokens = collect(documents, text, grams);
         // As a prefix, "the" must find "theory" even if it is a stop word. But "the cat" must find itself.
-        return tokens.isEmpty() && matchesPrefixes() ? collect(withStopwords, text, isPhrase) : tokens;
+        return tokens.isEmpty() && matchesPrefixes() ? collect(withStopwords, text, grams) : tokens;
     }
 
     /**
@@ -115,7 +123,13 @@ public final class TextAnalyzer {
      * alternatives include an {@linkplain #unfinishedStopword unfinished stop word}.
      */
     public List<String> conditionTokens(Filter.MatchText condition) {
-        List<String> tokens = queryTokens(condition.text(), condition.mode() == Filter.TextMode.PHRASE);
+        Grams grams = switch (condition.mode()) {
+            case PHRASE -> Grams.CHARACTERS_AND_PAIRS;
+            case ALL -> Grams.PAIRS_WITHIN_WORDS;
+            // A particle that became a word of its own would match almost every text.
+            case ANY -> Grams.PAIRS;
+        };
+        List<String> tokens = queryTokens(condition.text(), grams);
         String unfinished = unfinishedStopword(condition.text(), tokens);
         if (unfinished != null && condition.mode() == Filter.TextMode.ANY) {
             tokens.add(unfinished);
@@ -131,13 +145,13 @@ public final class TextAnalyzer {
         if (!matchesPrefixes()) {
             return null;
         }
-        List<String> last = collect(withStopwords, WordTokenizer.trailingWord(query), false);
+        List<String> last = collect(withStopwords, WordTokenizer.trailingWord(query), Grams.PAIRS);
         return last.isEmpty() || tokens.contains(last.getLast()) ? null : last.getLast();
     }
 
     /** Returns whether a token or a stop word of stored text has a prefix. Only for the prefix tokenizer. */
     public boolean hasWordStartingWith(String text, String prefix) {
-        return anyToken(withStopwords, text, true, token -> token.startsWith(prefix));
+        return anyToken(withStopwords, text, Grams.CHARACTERS_AND_PAIRS, token -> token.startsWith(prefix));
     }
 
     /** Returns the tokens of a BM25 query, in no particular order. */
@@ -154,15 +168,15 @@ public final class TextAnalyzer {
         return Character.isSpaceChar(codePoint) || (codePoint >= '\t' && codePoint <= '\r') || codePoint == 0x85;
     }
 
-    private List<String> collect(Chain chain, String text, boolean withUnigrams) {
+    private List<String> collect(Chain chain, String text, Grams grams) {
         List<String> tokens = new ArrayList<>();
-        if (anyToken(chain, text, withUnigrams, token -> tokens.add(token) && tokens.size() > MAX_QUERY_TOKENS)) {
+        if (anyToken(chain, text, grams, token -> tokens.add(token) && tokens.size() > MAX_QUERY_TOKENS)) {
             throw ModelException.invalid("the query text has more than " + MAX_QUERY_TOKENS + " tokens; shorten it");
         }
         return tokens;
     }
 
-    private boolean anyToken(Chain chain, String text, boolean withUnigrams, Predicate<String> test) {
+    private boolean anyToken(Chain chain, String text, Grams grams, Predicate<String> test) {
         chain.source().setReader(new StringReader(text));
         try (TokenStream stream = chain.result()) {
             CharTermAttribute term = stream.getAttribute(CharTermAttribute.class);
@@ -171,7 +185,7 @@ public final class TextAnalyzer {
                 String token = term.toString();
                 int length = token.codePointCount(0, token.length());
                 if (isMultilingual() && length > 0 && ScriptFilter.isCjk(token.codePointAt(0))) {
-                    if (anyGram(token, withUnigrams || length == 1, test)) {
+                    if (anyGram(token, grams, test)) {
                         return true;
                     }
                 } else if (length > options.maxTokenLength()) {
@@ -190,7 +204,11 @@ public final class TextAnalyzer {
         return false;
     }
 
-    private static boolean anyGram(String run, boolean withUnigrams, Predicate<String> test) {
+    private static boolean anyGram(String run, Grams grams, Predicate<String> test) {
+        if (grams == Grams.PAIRS_WITHIN_WORDS) {
+            return CjkWords.split(run).stream().anyMatch(word -> anyGram(word, Grams.PAIRS, test));
+        }
+        boolean withUnigrams = grams == Grams.CHARACTERS_AND_PAIRS || run.offsetByCodePoints(0, 1) == run.length();
         int previous = -1;
         for (int start = 0; start < run.length(); ) {
             int end = run.offsetByCodePoints(start, 1);

@@ -110,6 +110,27 @@ class TextSearchTest {
     }
 
     @Test
+    void wordsOfAnUnspacedQueryNeedNotBeAdjacent() throws IOException {
+        TextAnalysis options = TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.MULTILINGUAL);
+        fixture.define(IndexFixture.BASE_SCHEMA.withIndex("t", PayloadIndex.text(options)));
+        String sentence = "我们公司的退款政策";
+        store(List.of(sentence, "東京の美味しいラーメン"));
+
+        assertThat(finds(0, "公司退款政策", Filter.TextMode.ALL)).isTrue();
+        assertThat(finds(1, "東京ラーメン", Filter.TextMode.ALL)).isTrue();
+        assertThat(finds(0, "公司退款政策", Filter.TextMode.PHRASE)).isFalse();
+        assertThat(finds(0, "公司退货政策", Filter.TextMode.ALL)).isFalse();
+        assertThat(finds(0, "策款司", Filter.TextMode.ALL)).isFalse();
+        assertThat(finds(0, "今天的天气", Filter.TextMode.ANY)).isFalse();
+        for (int start = 0; start < sentence.length(); start++) {
+            for (int end = start + 1; end <= sentence.length(); end++) {
+                assertThat(finds(0, sentence.substring(start, end), Filter.TextMode.ALL))
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
     void blankTextMatchesNothing() throws IOException {
         store(List.of("red kettle"));
         for (Filter.TextMode mode : Filter.TextMode.values()) {

@@ -1,6 +1,8 @@
 package io.grape.store.text;
 
+import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
+import io.grape.model.filter.Filter;
 import io.grape.store.testing.GoldenFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -21,9 +24,35 @@ final class GoldenTokens {
 
     private GoldenTokens() {}
 
-    /** Writes the golden file for text indexes to the given path. That for BM25 must never be recorded again. */
+    /** Writes the golden files for text indexes and conditions to the given paths. That for BM25 must never be recorded again. */
     public static void main(String[] paths) throws IOException {
         Files.write(Path.of(paths[0]), describe(TextAnalyzer::new));
+        Files.write(Path.of(paths[1]), describeConditions());
+    }
+
+    /** Describes how conditions are split into words. Random texts sample the dictionary. */
+    static List<String> describeConditions() {
+        TextAnalyzer analyzer = new TextAnalyzer(TextAnalysis.DEFAULT.tokenizer(TextAnalysis.Tokenizer.MULTILINGUAL));
+        PayloadPath path = PayloadPath.parse("t");
+        List<String> lines = new ArrayList<>();
+        for (String text :
+                List.of("ー〱ーコーヒー豆", "公司退款政策", "我们公司的退款政策", "王小明的新款USB充电器", "明日は図書館で勉強します", "𠮷野家の牛丼 학교에서", TEXT)) {
+            for (Filter.TextMode mode : Filter.TextMode.values()) {
+                lines.add(mode + ": " + analyzer.conditionTokens(new Filter.MatchText(path, text, mode)));
+            }
+        }
+        Random random = new Random(1);
+        for (int[] range : new int[][] {{0x3000, 0x3130}, {0x4e00, 0x5200}, {0x4e00, 0xa000}}) {
+            int[] codePoints = random.ints(200_000, range[0], range[1]).toArray();
+            var condition =
+                    new Filter.MatchText(path, new String(codePoints, 0, codePoints.length), Filter.TextMode.ALL);
+            lines.add("%x to %x: %d"
+                    .formatted(
+                            range[0],
+                            range[1],
+                            analyzer.conditionTokens(condition).hashCode()));
+        }
+        return lines;
     }
 
     static List<String> describe(Function<TextAnalysis, TextAnalyzer> analyzers) throws IOException {

@@ -90,6 +90,8 @@ class TextAnalyzerTest {
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-index.txt"));
         assertThat(GoldenTokens.describe(TextAnalyzer::forBm25))
                 .containsExactlyElementsOf(GoldenFiles.lines("tokens-bm25.txt"));
+        assertThat(GoldenTokens.describeConditions())
+                .containsExactlyElementsOf(GoldenFiles.lines("tokens-conditions.txt"));
     }
 
     @Test
