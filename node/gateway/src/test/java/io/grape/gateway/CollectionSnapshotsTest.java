@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -145,6 +146,22 @@ class CollectionSnapshotsTest {
         }
         recover(200, "snap-c", "snap-c", name);
         assertThat(points("snap-c")).isEqualTo(before);
+    }
+
+    @Test
+    void recoveryComparesVectorsAndShardingButNotTuningOptions() {
+        send(200, "PUT", "snap-settings", "{'sparse_vectors':{'s':{}},'shard_number':1}");
+        String file = snapshot("snap-settings");
+        Map<String, Integer> statusByTarget = Map.of(
+                "{'sparse_vectors':{'s':{'index':{'on_disk':true}}},'shard_number':6,'hnsw_config':{'m':8}}", 200,
+                "{'sparse_vectors':{'s':{}},'sharding_method':'custom'}", 400,
+                "{'sparse_vectors':{'s':{'modifier':'idf'}}}", 400,
+                "{'sparse_vectors':{'other':{}}}", 400);
+        statusByTarget.forEach((settings, status) -> {
+            send(200, "PUT", "snap-settings-target", settings);
+            recover(status, "snap-settings-target", "snap-settings", file);
+            send(200, "DELETE", "snap-settings-target", "");
+        });
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.grape.model.Checks;
 import io.grape.model.json.Trees;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.platform.file.IoErrors;
@@ -212,18 +213,20 @@ public final class SnapshotOperations {
         }
     }
 
-    /** Describes the settings in which a snapshot must equal the collection that it replaces. */
+    /** Describes the settings that decide which points a collection accepts and how it scores them. A recovery must keep them. */
     private static String layout(CollectionSchema schema) {
         Map<String, String> vectors = new TreeMap<>();
         for (VectorColumn column : schema.columns()) {
             VectorSpec spec = column.spec();
-            if (spec.kind() != VectorSpec.Kind.SPARSE) {
-                String shape = spec.kind() + " " + spec.dimension() + " " + spec.datatype() + " " + spec.metric();
-                vectors.put('"' + column.name() + '"', shape.toLowerCase(Locale.ROOT));
-            }
+            String shape = switch (spec.kind()) {
+                case SPARSE -> spec.idf() ? "sparse with idf" : "sparse";
+                case DENSE, MULTI ->
+                    spec.kind() + " " + spec.dimension() + " " + spec.datatype().stored() + " " + spec.metric();
+            };
+            vectors.put('"' + column.name() + '"', shape.toLowerCase(Locale.ROOT));
         }
-        return "the vectors " + vectors + " and shard_number "
-                + Math.max(1, schema.options().path("shard_number").asInt(1));
+        return "the vectors " + vectors + " and sharding_method "
+                + (schema.sharding() == Sharding.BY_KEY ? "custom" : "auto");
     }
 
     private SnapshotInfo publish(SnapshotDirectory directory, Path temporary) throws IOException {
