@@ -18,6 +18,7 @@ import io.grape.model.Vector;
 import io.grape.model.query.Hit;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Metric;
 import io.grape.transport.FreePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -150,7 +151,7 @@ class PostgresMigrateTest {
                         Vector.sparse(new int[] {0, 8}, new float[] {1.5f, 2})));
         assertThat(Payloads.value(hit.payload()))
                 .isEqualTo(Payloads.of(
-                        Map.of("what?", "é", "p", List.of(1, 2), "t", "2020-01-02T02:00:00+00:00", "a", 1.5)));
+                        Map.of("id", 1, "what?", "é", "p", List.of(1, 2), "t", "2020-01-02T02:00:00+00:00", "a", 1.5)));
         assertThat(get("pg_items", "-2").vectors()).isEmpty();
         assertThat(migrate(ExitCode.CONFIGURATION, "--table=absent")).contains("shop.Items");
     }
@@ -160,11 +161,56 @@ class PostgresMigrateTest {
         sql("""
                 CREATE TABLE a_without_key (v vector(2));
                 CREATE TABLE b_with_key (id int PRIMARY KEY, v vector(2));
-                INSERT INTO b_with_key VALUES (1, '[1,2]')
+                INSERT INTO b_with_key VALUES (1, '[0.6,0.8]');
+                CREATE SCHEMA shop;
+                CREATE DOMAIN shop.embedding AS halfvec(2);
+                CREATE TABLE shop.domains AS SELECT id, v::shop.embedding FROM b_with_key;
+                CREATE TABLE shop.tokens (id int PRIMARY KEY, v vector(2)[]);
+                CREATE TABLE shop.floats (id int PRIMARY KEY, v real[]);
+                CREATE MATERIALIZED VIEW shop.cached AS SELECT * FROM b_with_key
                 """);
 
         assertThat(migrate(ExitCode.CHECK_FAILED))
-                .contains("--id-column", "Verified 'b_with_key'", "not copied: a_without_key");
+                .contains("--id-column", "Verified 'b_with_key'", "not copied: a_without_key, shop.tokens")
+                .contains("Verified 'shop.domains'", "Skipped 'shop.floats'", "Skipped 'shop.cached'")
+                .doesNotContain("pg_");
+    }
+
+    @Test
+    void metricIsNeverGuessed() throws Exception {
+        sql("""
+                CREATE SCHEMA shop;
+                CREATE TABLE shop.shelves (id int PRIMARY KEY, v vector(2), s sparsevec(9));
+                CREATE INDEX ON shop.shelves USING hnsw (v vector_l2_ops);
+                CREATE INDEX ON shop.shelves USING hnsw (s sparsevec_l2_ops);
+                INSERT INTO shop.shelves VALUES (1, '[1,0]'), (2, '[40,0]');
+                CREATE VIEW shop.shown AS SELECT id, v FROM shop.shelves
+                """);
+
+        assertThat(migrate(ExitCode.CONFIGURATION, "--table=shop.shelves")).contains("sparse vectors by dot product");
+        assertThat(migrate(ExitCode.CONFIGURATION, "--table=shop.shown")).contains("give --metric");
+        assertThat(client.findCollection("shop.shown")).isEmpty();
+        assertThat(migrate(ExitCode.OK, "--table=shop.shown", "--metric=euclidean"))
+                .contains("euclidean for v");
+    }
+
+    @Test
+    void columnHasTheSamePathInEveryRow() throws Exception {
+        sql("""
+                CREATE SCHEMA shop;
+                CREATE TABLE shop.notes (id text PRIMARY KEY, "it's" int, payload json, v vector(2));
+                INSERT INTO shop.notes VALUES ('1', 5, '{"a": 1}'), ('2', 5, '{"it''s": 2}'), ('x', 5, '[]'), ('4', 5, NULL);
+                CREATE VIEW shop.conflicting AS SELECT * FROM shop.notes WHERE id <> 'x';
+                CREATE VIEW shop.irregular AS SELECT * FROM shop.notes WHERE id <> '2';
+                CREATE VIEW shop.flat AS SELECT * FROM shop.notes WHERE id IN ('1', '4')
+                """);
+
+        migrate(ExitCode.OK, "--metric=dot", "--table=shop.conflicting", "--table=shop.irregular", "--table=shop.flat");
+
+        assertThat(get("shop.conflicting", "1").payload().propertyNames()).containsOnly("it's", "payload");
+        assertThat(get("shop.irregular", "1").payload().propertyNames()).containsOnly("id", "it's", "payload");
+        assertThat(get("shop.flat", "1").payload().propertyNames()).containsOnly("it's", "a");
+        assertThat(get("shop.flat", "4").payload().propertyNames()).containsOnly("it's");
     }
 
     @AfterEach
@@ -179,11 +225,11 @@ class PostgresMigrateTest {
                 CREATE TABLE chunks (n int, doc text, v vector(2), PRIMARY KEY (doc, n));
                 INSERT INTO chunks SELECT i, 'd' || i % 3, ARRAY[i, 1] FROM generate_series(1, 6000) i
                 """);
-        try (var remote = PostgresSource.connect(URI.create(url), "", null, null)) {
+        try (var remote = PostgresSource.connect(URI.create(url), "", null, Metric.COSINE)) {
             copyHalf(remote, "chunks");
         }
 
-        assertThat(migrate(ExitCode.OK, "--table=chunks"))
+        assertThat(migrate(ExitCode.OK, "--table=chunks", "--metric=cosine"))
                 .contains("Resumed after", "both sides have 6,000 points")
                 .doesNotContain("Copied 6,000");
 
@@ -200,7 +246,10 @@ class PostgresMigrateTest {
                 """);
 
         assertThat(migrate(ExitCode.CONFIGURATION, "--table=mixed")).contains("null or repeated in 1 rows");
-        assertThat(migrate(ExitCode.CHECK_FAILED, "--table=mixed", "--id-column=name"))
+        assertThat(migrate(ExitCode.CONFIGURATION, "--table=mixed", "--id-column=name"))
+                .contains("dimensions [2, 3]");
+        sql("UPDATE mixed SET name = '', v = '[3,4]' WHERE name = 'b'");
+        assertThat(migrate(ExitCode.CHECK_FAILED, "--table=mixed", "--id-column=name", "--metric=dot"))
                 .contains("1 point was rejected");
         assertThat(migrate(ExitCode.FAULT, "--table=hidden")).contains("row-level security");
     }

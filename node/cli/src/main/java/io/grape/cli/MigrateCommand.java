@@ -22,7 +22,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -87,7 +89,7 @@ final class MigrateCommand extends ClientCommand {
             names = "--metric",
             converter = MetricConverter.class,
             completionCandidates = MetricConverter.class,
-            description = "Distance metric for PostgreSQL columns. Default: that of the column's index, or cosine")
+            description = "Distance metric for PostgreSQL columns. Default: that of the column's index")
     private @Nullable Metric metric;
 
     @Option(
@@ -115,7 +117,9 @@ final class MigrateCommand extends ClientCommand {
         ClientConfig config = options.config().bulkLoad(bulk).build();
         List<MigrateResult> results = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
+        Map<String, String> omitted;
         try (RemoteSource remote = connect(isPostgres)) {
+            omitted = names.isEmpty() ? remote.omitted() : Map.of();
             for (String name : names.isEmpty() ? remote.names() : names) {
                 RemoteCollection collection = open(remote, name);
                 if (collection == null) {
@@ -125,16 +129,20 @@ final class MigrateCommand extends ClientCommand {
                 }
             }
         }
+        omitted.forEach((name, reason) -> err().println("Skipped '" + name + "': " + reason));
+        err().flush();
         if (output.isJson()) {
+            List<String> notCopied =
+                    Stream.concat(skipped.stream(), omitted.keySet().stream()).toList();
             out().println(Trees.toJson(Trees.object("collections", Trees.array(results, MigrateCommand::toJson))
-                    .set("skipped", Trees.array(skipped, Trees::scalar))));
+                    .set("skipped", Trees.array(notCopied, Trees::scalar))));
             out().flush();
         }
         if (!skipped.isEmpty()) {
             err().println("grape: not copied: " + String.join(", ", skipped));
             return ExitCode.CHECK_FAILED;
         }
-        if (results.isEmpty()) {
+        if (results.isEmpty() && omitted.isEmpty()) {
             err().println("grape: the source has no collections or tables with vectors; check its URL");
         }
         boolean matches =

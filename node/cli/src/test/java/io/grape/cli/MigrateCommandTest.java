@@ -249,6 +249,23 @@ class MigrateCommandTest {
     }
 
     @Test
+    void pointsThatExpireDuringTheCopyAreNoDifference() {
+        CollectionClient expiring = source.on(source.createCollection(
+                "expiring", CollectionSchema.of(2, Metric.DOT).withExpiry("until")));
+        expiring.upsert(numbered(3));
+        expiring.upsert(Point.of(8, new float[] {1, 2}, Map.of("until", "2200-01-01")));
+        try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", 0)) {
+            copyHalf(remote, "expiring");
+        }
+        // Stands for a point that was copied, and has since expired in the source.
+        target.on("expiring").upsert(Point.of(9, new float[] {1, 2}, Map.of("until", "2001-01-01")));
+
+        assertThat(migrate(ExitCode.OK)).contains("both sides have 4 points");
+        assertThat(target.on("expiring").describe().schema().expiryField()).hasToString("until");
+        assertThat(migrate(ExitCode.OK)).contains("only compared", "4 sampled points match");
+    }
+
+    @Test
     void expiryAndStrictModeWaitUntilTheCopyMatches() {
         CollectionSchema schema = CollectionSchema.of(2, Metric.DOT)
                 .withExpiry("until")

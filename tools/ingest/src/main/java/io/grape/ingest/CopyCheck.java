@@ -4,9 +4,12 @@ import io.grape.client.CollectionClient;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.ingest.remote.RemoteCollection;
 import io.grape.ingest.remote.RemotePoint;
+import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.Vector;
+import io.grape.model.filter.Field;
+import io.grape.model.filter.Filter;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.key.ShardKey;
 import io.grape.model.query.Hit;
@@ -17,6 +20,8 @@ import io.grape.model.schema.Datatype;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 /** Compares a collection with the source from which it was copied. Not thread-safe, and used once. */
 final class CopyCheck {
     private static final int SAMPLE_POINTS = 200;
+
+    /** Allows for the duration of the comparison, and for the difference between the clocks. */
+    private static final long EXPIRY_MARGIN_SECONDS = 60;
+
+    /** Extends the margin, because a source whose strict mode forbids exact counts is counted by scrolling. */
+    private static final long COUNTED_POINTS_PER_SECOND = 10_000;
 
     // Normalizing a vector again can change the last bits of each component.
     private static final double FLOAT32_ERROR = 1e-5;
@@ -43,15 +54,17 @@ final class CopyCheck {
         this.copy = copy;
     }
 
-    MigrateResult run(@Nullable IngestResult copied) {
+    MigrateResult run(@Nullable IngestResult copied, ProgressListener listener) {
         CollectionInfo info = copy.describe();
-        long sourcePoints = source.count();
+        Filter lasting = lastingPoints(info.points(), listener);
+        long sourcePoints = source.count(lasting);
+        long points = lasting.isAll() ? info.points() : copy.count(lasting).points();
         if (copied != null && copied.rejected() > 0) {
             differences.add(copied.rejected() + (copied.rejected() == 1 ? " point was" : " points were")
                     + " rejected; see " + copied.rejectsFile());
         }
-        if (sourcePoints != info.points()) {
-            differences.add("the source has " + sourcePoints + " points, but the copy has " + info.points());
+        if (sourcePoints != points) {
+            differences.add("the source has " + sourcePoints + " points, but the copy has " + points);
         }
         RemoteCollection.Description expected = source.description();
         if (!vectors(info.schema()).containsAll(vectors(expected.schema()))) {
@@ -67,10 +80,25 @@ final class CopyCheck {
                 info.aliases());
         Set<ShardKey> keys = info.schema().sharding() == Sharding.BY_KEY ? Set.copyOf(copy.shardKeys()) : Set.of();
         requireAll("shard key", expected.shardKeys(), keys);
-        if (sourcePoints > 0) {
-            source.sample(SAMPLE_POINTS, point -> check(point, keys, info.schema()));
+        if (sourcePoints > 0 || points < info.points()) {
+            // Until its own expiry is enabled, the copy must have every point that the source still has.
+            Filter sampledPoints = info.schema().expiryField() == null ? Filter.all() : lasting;
+            source.sample(SAMPLE_POINTS, sampledPoints, point -> check(point, keys, info.schema()));
         }
-        return new MigrateResult(info.name(), copied, sourcePoints, info.points(), sampled, List.copyOf(differences));
+        return new MigrateResult(info.name(), copied, sourcePoints, points, sampled, List.copyOf(differences));
+    }
+
+    /** Selects the points that neither side deletes by itself before the comparison ends. */
+    private Filter lastingPoints(long points, ProgressListener listener) {
+        PayloadPath expiryField = source.description().schema().expiryField();
+        if (expiryField == null) {
+            return Filter.all();
+        }
+        Instant end = Instant.now()
+                .truncatedTo(ChronoUnit.SECONDS)
+                .plusSeconds(EXPIRY_MARGIN_SECONDS + points / COUNTED_POINTS_PER_SECOND);
+        listener.onNote("The comparison does not count points that expire by " + end);
+        return Filter.not(new Field(expiryField).lte(end));
     }
 
     private static List<String> vectors(CollectionSchema schema) {

@@ -95,7 +95,7 @@ public final class Migrate {
             CollectionClient collection = client.on(info);
             if (!(info.schema().metadata().get(MARKER) instanceof ObjectNode marker)) {
                 listener.onNote("Collection '" + name + "' already exists, so it is only compared");
-                return new CopyCheck(source, collection).run(null);
+                return new CopyCheck(source, collection).run(null, listener);
             }
             if (!identity.equals(marker.path("source").asString(""))) {
                 throw new GrapeException(
@@ -112,7 +112,7 @@ public final class Migrate {
                 collection.setMetadata(Map.of(MARKER, marker.deepCopy().put("copied", true)));
             }
             createAliases(client, info.name());
-            MigrateResult result = new CopyCheck(source, collection).run(copied);
+            MigrateResult result = new CopyCheck(source, collection).run(copied, listener);
             finish(collection, result);
             return result;
         }

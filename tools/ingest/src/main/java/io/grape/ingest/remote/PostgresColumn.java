@@ -27,6 +27,16 @@ record PostgresColumn(
                 row.getInt(7));
     }
 
+    /** Returns the name as an SQL string. */
+    String nameLiteral() {
+        return "E'" + name.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
+    /** Qualifies a function of pgvector, whose schema need not be on the search path. */
+    String function(String function) {
+        return sendFunction.substring(0, sendFunction.lastIndexOf('.') + 1) + function;
+    }
+
     boolean isDense() {
         return !vectorType.isEmpty() && PgVectorType.valueOf(vectorType) != PgVectorType.SPARSEVEC;
     }

@@ -2,6 +2,7 @@ package io.grape.ingest.remote;
 
 import io.grape.ingest.format.RowSource;
 import io.grape.mapping.Ids;
+import io.grape.mapping.MappingException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
@@ -14,18 +15,33 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Maps the columns of a table, which has the alias {@code t}, to points by the rules of a file import. Immutable. */
 final class PostgresMapping {
     private static final String PAYLOAD_COLUMN = "payload";
 
+    /** The ids that a point keeps as they are. A UUID that starts with 64 zero bits becomes an integer. */
+    private static final String UNCHANGED_ID =
+            "^(0|[1-9][0-9]{0,18}|(?!0{8}-0{4}-0{4})[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$";
+
+    /** Matches a row whose payload column is neither null nor an object, or has a member with one of the given names. */
+    private static final String CANNOT_FLATTEN = """
+            CASE json_typeof(to_json(t.payload))
+            WHEN 'object' THEN EXISTS (SELECT FROM json_object_keys(to_json(t.payload)) member(name) WHERE member.name IN (%s))
+            ELSE json_typeof(to_json(t.payload)) <> 'null' END
+            """;
+
     private final List<PostgresColumn> key;
     private final Map<String, PostgresColumn> vectors = new LinkedHashMap<>();
     private final List<PostgresColumn> fields = new ArrayList<>();
+    private final boolean flattensPayload;
 
-    PostgresMapping(List<PostgresColumn> columns, List<PostgresColumn> key) {
+    /** Decides once for all rows, with {@code anyRow}, which tells whether some row meets an SQL condition. */
+    PostgresMapping(List<PostgresColumn> columns, List<PostgresColumn> key, Predicate<String> anyRow) {
         this.key = key;
         boolean hasDefault = columns.stream().filter(PostgresColumn::isDense).count() == 1;
         for (PostgresColumn column : columns) {
@@ -35,6 +51,11 @@ final class PostgresMapping {
                 vectors.put(hasDefault && column.isDense() ? Vector.DEFAULT_NAME : column.name(), column);
             }
         }
+        if (key.size() == 1 && !anyRow.test(keySql() + "::text COLLATE \"C\" !~ '" + UNCHANGED_ID + "'")) {
+            fields.remove(key.getFirst());
+        }
+        flattensPayload = fields.stream().anyMatch(column -> column.name().equals(PAYLOAD_COLUMN))
+                && !anyRow.test(CANNOT_FLATTEN.formatted(join(fields, PostgresColumn::nameLiteral)));
     }
 
     /** Returns the column of each vector, by the vector's name. */
@@ -75,13 +96,13 @@ final class PostgresMapping {
         });
         PointId id = RowSource.pointId(Ids.of(idText));
         ObjectNode payload = Payloads.parse(json);
-        if (id.toString().equals(idText)) {
-            payload.remove(key.getFirst().name());
-        }
-        if (payload.get(PAYLOAD_COLUMN) instanceof ObjectNode members
-                && members.propertyNames().stream().noneMatch(payload::has)) {
-            payload.remove(PAYLOAD_COLUMN);
-            payload.setAll(members);
+        JsonNode members = flattensPayload ? payload.remove(PAYLOAD_COLUMN) : null;
+        if (members instanceof ObjectNode object
+                && object.propertyNames().stream().noneMatch(payload::has)) {
+            payload.setAll(object);
+        } else if (members != null && !members.isNull()) {
+            throw new MappingException(
+                    "column 'payload' changed during the copy, and no longer maps to top-level fields");
         }
         return new Point(id, decoded, payload);
     }
@@ -91,9 +112,10 @@ final class PostgresMapping {
         lines.add("id       " + join(key, PostgresColumn::name));
         vectors.forEach((name, column) -> lines.add(
                 "vector   " + column.name() + " -> " + (name.isEmpty() ? "default vector" : "vector '" + name + "'")));
-        List<PostgresColumn> rest =
-                fields.stream().filter(column -> !key.equals(List.of(column))).toList();
-        lines.add("payload  " + (rest.isEmpty() ? "none" : join(rest, PostgresColumn::name)));
+        lines.add("payload  " + (fields.isEmpty() ? "none" : join(fields, PostgresColumn::name)));
+        if (flattensPayload) {
+            lines.add("payload  the members of column 'payload' become top-level fields");
+        }
         return lines;
     }
 

@@ -1,5 +1,6 @@
 package io.grape.ingest.remote;
 
+import io.grape.model.filter.Filter;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -31,12 +32,12 @@ record PostgresTable(
     }
 
     @Override
-    public long count() {
+    public long count(Filter filter) {
         return session.number("SELECT count(*) FROM " + table);
     }
 
     @Override
-    public void sample(int count, Consumer<RemotePoint> action) {
+    public void sample(int count, Filter filter, Consumer<RemotePoint> action) {
         Scan scan = select(" WHERE (%1$s) IN (SELECT %1$s FROM %2$s t ORDER BY random() LIMIT %3$s)"
                 .formatted(mapping.keySql(), table, count));
         for (List<RemotePoint> page = scan.nextPage(); !page.isEmpty(); page = scan.nextPage()) {

@@ -3,6 +3,8 @@ package io.grape.ingest.remote;
 import com.google.common.collect.Lists;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.FilterCodec;
 import io.grape.model.json.Input;
 import io.grape.model.json.PointCodec;
 import io.grape.model.json.ShardKeyCodec;
@@ -47,21 +49,21 @@ record QdrantCollection(
 
     @Override
     public Scan scan(String cursor) {
-        return new Scroll(cursor, true);
+        return new Scroll(cursor, Filter.all(), true);
     }
 
-    static long requestCount(QdrantRest rest, String path, boolean isExact) {
-        return rest.post(path + "/points/count", Trees.object().put("exact", isExact))
+    static long requestCount(QdrantRest rest, String path, Filter filter, boolean isExact) {
+        return rest.post(path + "/points/count", where(Trees.object(), filter).put("exact", isExact))
                 .get("count")
                 .integer();
     }
 
     @Override
-    public long count() {
+    public long count(Filter filter) {
         try {
-            return requestCount(rest, path, true);
+            return requestCount(rest, path, filter, true);
         } catch (QdrantRest.RejectedException forbiddenByStrictMode) {
-            Scan ids = new Scroll("", false);
+            Scan ids = new Scroll("", filter, false);
             long count = 0;
             for (List<RemotePoint> page = ids.nextPage(); !page.isEmpty(); page = ids.nextPage()) {
                 count += page.size();
@@ -72,8 +74,8 @@ record QdrantCollection(
 
     /** Always uses REST, so that the comparison does not depend on the decoder or the port that the copy used. */
     @Override
-    public void sample(int count, Consumer<RemotePoint> action) {
-        ObjectNode request = request(null, false).put("limit", Math.min(count, maxSample));
+    public void sample(int count, Filter filter, Consumer<RemotePoint> action) {
+        ObjectNode request = where(request(null, false), filter).put("limit", Math.min(count, maxSample));
         Input found;
         try {
             found = rest.post(
@@ -94,6 +96,10 @@ record QdrantCollection(
                 decode(records, key).forEach(action);
             }
         });
+    }
+
+    private static ObjectNode where(ObjectNode request, Filter filter) {
+        return filter.isAll() ? request : request.set("filter", FilterCodec.encode(filter));
     }
 
     private static ObjectNode request(@Nullable ShardKey key, boolean withContent) {
@@ -122,12 +128,14 @@ record QdrantCollection(
     private final class Scroll implements Scan {
         private final Deque<Optional<ShardKey>> keys = new ArrayDeque<>();
         private final String start;
+        private final Filter filter;
         private final boolean withContent;
         private String offset = "";
         private int limit = PageSize.FIRST;
 
-        Scroll(String start, boolean withContent) {
+        Scroll(String start, Filter filter, boolean withContent) {
             this.start = start;
+            this.filter = filter;
             this.withContent = withContent;
             TreeMap<String, Optional<ShardKey>> byPrefix = new TreeMap<>();
             description.shardKeys().forEach(key -> byPrefix.put(QdrantPage.cursorPrefix(key), Optional.of(key)));
@@ -166,7 +174,7 @@ record QdrantCollection(
             limit = Math.min(limit, maxLimit);
             QdrantPage page = grpc != null && withContent ? grpc.scroll(name, key, offset, limit) : null;
             while (page == null) {
-                ObjectNode request = request(key, withContent).put("limit", limit);
+                ObjectNode request = where(request(key, withContent), filter).put("limit", limit);
                 if (QdrantPage.isUuid(offset)) {
                     request.put("offset", offset);
                 } else if (!offset.isEmpty()) {

@@ -2,6 +2,7 @@ package io.grape.ingest.remote;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.filter.Filter;
 import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.ShardKeyCodec;
@@ -131,7 +132,7 @@ public final class QdrantSource implements RemoteSource {
                 }
                 long points = grpc.estimate(name);
                 // A guessed port can belong to another server, even the destination.
-                if (grpcPort > 0 || points == QdrantCollection.requestCount(rest, path, false)) {
+                if (grpcPort > 0 || points == QdrantCollection.requestCount(rest, path, Filter.all(), false)) {
                     return grpc;
                 }
                 problem = "port " + port + " reports a different number of points";

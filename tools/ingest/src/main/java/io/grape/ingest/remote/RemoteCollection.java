@@ -1,5 +1,6 @@
 package io.grape.ingest.remote;
 
+import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.CollectionSchema;
 import java.util.List;
@@ -37,9 +38,9 @@ public interface RemoteCollection {
     /** Starts reading after a {@link RemotePoint#cursor}, or at the first point if that is empty. */
     Scan scan(String cursor);
 
-    /** Returns the exact number of points now. */
-    long count();
+    /** Returns the exact number of matching points now. A filter may test only the expiry field, if the schema has one. */
+    long count(Filter filter);
 
-    /** Reads up to {@code count} points again, chosen at random if the source can do that. */
-    void sample(int count, Consumer<RemotePoint> action);
+    /** Reads up to {@code count} matching points again, chosen at random if the source can do that. */
+    void sample(int count, Filter filter, Consumer<RemotePoint> action);
 }

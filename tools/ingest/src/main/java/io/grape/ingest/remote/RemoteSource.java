@@ -1,6 +1,7 @@
 package io.grape.ingest.remote;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * A running database, which is only read. Its failures are reported as {@link io.grape.codecs.GrapeException}. A source and
@@ -9,6 +10,11 @@ import java.util.List;
 public interface RemoteSource extends AutoCloseable {
     /** Returns the names of all collections, or of all tables that hold vectors. */
     List<String> names();
+
+    /** Returns whatever else may hold vectors, by name, with the reason why it is not among the {@link #names}. */
+    default Map<String, String> omitted() {
+        return Map.of();
+    }
 
     /** Reads the definition of a collection or table. */
     RemoteCollection open(String name);

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 /** The parts of reading PostgreSQL that need no server. The integration tests run the rest. */
 class PostgresMappingTest {
     private static final PostgresColumn ID = new PostgresColumn("id", "id", "text", "", "textsend", -1, 1);
-    private static final PostgresMapping MAPPING = new PostgresMapping(
-            List.of(
-                    ID,
-                    new PostgresColumn("v", "v", "vector(2)", "VECTOR", "vector_send", 2, 0),
-                    new PostgresColumn("s", "s", "sparsevec(9)", "SPARSEVEC", "sparsevec_send", 9, 0)),
-            List.of(ID));
+    private static final List<PostgresColumn> COLUMNS = List.of(
+            ID,
+            new PostgresColumn("payload", "payload", "jsonb", "", "jsonb_send", -1, 0),
+            new PostgresColumn("v", "v", "vector(2)", "VECTOR", "vector_send", 2, 0),
+            new PostgresColumn("s", "s", "sparsevec(9)", "SPARSEVEC", "sparsevec_send", 9, 0));
+    private static final PostgresMapping MAPPING = new PostgresMapping(COLUMNS, List.of(ID), _ -> false);
 
     private static byte[] hex(String digits) {
         return HexFormat.of().parseHex(digits.replace(" ", ""));
@@ -31,7 +31,7 @@ class PostgresMappingTest {
     void decodesBinaryVectorsAndFlattensThePayloadColumn() {
         List<byte[]> vectors =
                 List.of(hex("0002 0000 3f800000 c0000000"), hex("00000009 00000001 00000000 00000004 3f000000"));
-        assertThat(MAPPING.point("7", "{\"id\":7,\"payload\":{\"a\":1}}", vectors))
+        assertThat(MAPPING.point("7", "{\"payload\":{\"a\":1}}", vectors))
                 .isEqualTo(Point.of(7, new float[] {1, -2}, Map.of("a", 1))
                         .vector("s", Vector.sparse(new int[] {4}, new float[] {0.5f})));
         assertThat(PgVectorType.HALFVEC.decode(hex("0002 0000 3c00 c000"))).isEqualTo(Vector.dense(1, -2));
@@ -41,7 +41,9 @@ class PostgresMappingTest {
     @Test
     void keepsTextIdsAndConflictingMembers() {
         String json = "{\"id\":\"doc\",\"payload\":{\"id\":1}}";
-        assertThat(MAPPING.point("doc", json, List.of(hex(""), hex(""))))
+        assertThatThrownBy(() -> MAPPING.point("doc", json, List.of(hex(""), hex(""))))
+                .hasMessageContaining("changed during the copy");
+        assertThat(new PostgresMapping(COLUMNS, List.of(ID), _ -> true).point("doc", json, List.of(hex(""), hex(""))))
                 .isEqualTo(Point.of(Ids.hash("doc")).payload(Payloads.parse(json)));
     }
 

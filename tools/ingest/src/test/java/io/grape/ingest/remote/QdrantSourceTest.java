@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.grape.model.Point;
 import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.qdrant.client.grpc.Points;
 import java.io.IOException;
@@ -62,13 +63,13 @@ class QdrantSourceTest {
             RemoteCollection collection = source.open("c");
             assertThat(collection.description().shardKeys()).containsExactly(ShardKey.of("a"), ShardKey.of(1));
             assertThat(collection.description().schema().indexes()).hasSize(1);
-            assertThat(collection.count()).isEqualTo(2);
+            assertThat(collection.count(Filter.all())).isEqualTo(2);
             RemotePoint first = collection.scan("").nextPage().getFirst();
             assertThat(collection.scan(first.cursor()).nextPage())
                     .extracting(RemotePoint::shardKey)
                     .containsExactly(ShardKey.of("a"));
             List<Point> sample = new ArrayList<>();
-            collection.sample(10, point -> sample.add(point.point()));
+            collection.sample(10, Filter.all(), point -> sample.add(point.point()));
             assertThat(sample).containsExactly(Point.of(5, new float[] {2}));
             assertThatThrownBy(anonymous::names).hasMessageContainingAll("401", "--source-key-file");
         } finally {
