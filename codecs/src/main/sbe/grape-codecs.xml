@@ -300,6 +300,7 @@
         <field name="groupId" id="15" type="int32" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
         <field name="isShared" id="16" type="BooleanType" description="Whether the session is shared; otherwise it has the rights of the key that opened it"/>
         <field name="featureVersion" id="17" type="int32" description="Feature version that the group has activated; 0 if the session was rejected"/>
+        <field name="clusterId" id="18" type="int64" description="Identifies the node's cluster; 0 until the node knows it, or if the session was rejected"/>
         <group name="members" id="10" dimensionType="groupSizeEncoding" description="Cluster members">
             <field name="nodeId" id="11" type="int32" description="Node id"/>
             <data name="ingressEndpoint" id="12" type="varStringEncoding" description="host:port for clients"/>

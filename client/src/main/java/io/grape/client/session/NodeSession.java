@@ -69,6 +69,12 @@ final class NodeSession {
     /** The key of the next attempt, or null if a shared session waits for a request to bring one. */
     private @Nullable Credential nextCredential;
 
+    /** The cluster that the node last reported, or 0 if it did not know. */
+    private long clusterId;
+
+    /** Whether that is the client's cluster. Otherwise the session carries only requests that name the node. */
+    private boolean isConfirmed = true;
+
     private State state = State.BACKING_OFF;
     private int nodeId = LeaderTracker.UNKNOWN;
     private long sessionId = NULL_SESSION_ID;
@@ -338,6 +344,35 @@ final class NodeSession {
     @Nullable
     GrapeException failure() {
         return link.failure();
+    }
+
+    /** Records the ids of the node's and the client's cluster. */
+    void onClusterIds(long ofNode, long ofClient) {
+        clusterId = ofNode;
+        isConfirmed = ofNode == ofClient;
+    }
+
+    /** Closes a session that the node has accepted. */
+    void decline(long offeredSessionId) {
+        link.offer(messages.buffer, 0, messages.close(offeredSessionId));
+    }
+
+    long clusterId() {
+        return clusterId;
+    }
+
+    boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** Returns whether the node is known to belong to another cluster than the client. */
+    boolean isForeign() {
+        return clusterId != 0 && !isConfirmed;
+    }
+
+    /** Returns whether the node may be chosen as a leader or replica. */
+    boolean isRoutable() {
+        return isOpen() && isConfirmed;
     }
 
     boolean isOpen() {

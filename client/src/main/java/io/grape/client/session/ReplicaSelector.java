@@ -109,7 +109,7 @@ final class ReplicaSelector {
         long fastestNs = 0;
         for (int i = 0; i < sessions.size(); i++) {
             NodeSession session = sessions.get(i);
-            if (!session.isOpen() || !table.isMember(groupId, session.nodeId())) {
+            if (!session.isRoutable() || !table.isMember(groupId, session.nodeId())) {
                 continue;
             }
             Replica replica = replica(session.nodeId(), groupId, nowNs);

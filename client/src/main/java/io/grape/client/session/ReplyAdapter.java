@@ -75,8 +75,10 @@ final class ReplyAdapter implements MessageHandler {
             case ErrorReplyDecoder.TEMPLATE_ID -> onError(buffer, offset);
             case SessionEventDecoder.TEMPLATE_ID -> {
                 sessionEvent.wrapAndApplyHeader(buffer, offset, header);
-                requests.onKnownIndex(sessionEvent.groupId(), sessionEvent.commitIndex());
                 sessions.onEvent(sessionEvent, nowNs);
+                if (sessionEvent.clusterId() == sessions.clusterId()) {
+                    requests.onKnownIndex(sessionEvent.groupId(), sessionEvent.commitIndex());
+                }
             }
             default -> onOperationReply(templateId, buffer, offset, length);
         }
@@ -123,7 +125,9 @@ final class ReplyAdapter implements MessageHandler {
 
     private void onStatus(DirectBuffer buffer, int offset, int length) {
         statusReply.wrapAndApplyHeader(buffer, offset, header);
-        requests.onKnownIndex(statusReply.groupId(), statusReply.appliedIndex());
+        if (sessions.isConfirmed(statusReply.sessionId())) {
+            requests.onKnownIndex(statusReply.groupId(), statusReply.appliedIndex());
+        }
         if (statusReply.groupId() == LeaderCache.METADATA_GROUP) {
             sessions.onStatus(
                     statusReply.sessionId(),
@@ -141,6 +145,9 @@ final class ReplyAdapter implements MessageHandler {
     private void onRoutes(DirectBuffer buffer, int offset, int length) {
         routeReply.wrapAndApplyHeader(buffer, offset, header);
         sessions.recordActivity(routeReply.sessionId(), nowNs);
+        if (!sessions.isConfirmed(routeReply.sessionId())) {
+            return;
+        }
         boolean isCallerRequest = routeReply.correlationId() != SessionMessages.PING_CORRELATION_ID;
         for (RouteReplyDecoder.GroupsDecoder group : routeReply.groups()) {
             requests.onKnownIndex(group.groupId(), Math.max(0, group.commitIndex()));

@@ -187,7 +187,7 @@ final class RequestTracker implements SessionPool.Listener {
     private @Nullable NodeSession routeToReplica(RequestSlot slot) {
         NodeSession current = slot.replica == null ? null : sessions.openSession(slot.replica.nodeId);
         // A choice is kept only once the read has been sent, because the link may be congested.
-        if (current != null && current.equals(slot.session)) {
+        if (current != null && current.isConfirmed() && current.equals(slot.session)) {
             return current;
         }
         slot.releaseReplica();
@@ -631,7 +631,7 @@ final class RequestTracker implements SessionPool.Listener {
                 + "; split it into smaller requests";
     }
 
-    private static String timeoutMessage(RequestSlot slot) {
+    private String timeoutMessage(RequestSlot slot) {
         StringBuilder message = new StringBuilder(160);
         boolean isOutcomeUnknown = slot.isUncertain || slot.state == RequestSlot.State.SENT;
         message.append(slot.target >= 0 ? "no response from node " + slot.target : "no response")
@@ -646,7 +646,7 @@ final class RequestTracker implements SessionPool.Listener {
                     .append(": ")
                     .append(slot.lastMessage);
         }
-        return message.toString();
+        return message.append(sessions.describeForeignNodes()).toString();
     }
 
     private static String rejectionMessage(String message, boolean isOutcomeUnknown) {

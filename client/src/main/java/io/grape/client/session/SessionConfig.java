@@ -57,4 +57,9 @@ public record SessionConfig(
     boolean prefersFirstEndpoint() {
         return endpoints.size() == 1 || endpoints.getFirst().equals(ClientNetwork.IPC_ENDPOINT);
     }
+
+    /** Returns whether a node may decide the client's cluster. A client of only its local node, such as a gateway, follows that. */
+    boolean mayBindThrough(String endpoint) {
+        return endpoint.equals(ClientNetwork.IPC_ENDPOINT) || !endpoints.equals(List.of(ClientNetwork.IPC_ENDPOINT));
+    }
 }

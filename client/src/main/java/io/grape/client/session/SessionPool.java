@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The client keeps a session with every member. After a leader fails, it can therefore discover and reach the new
  * leader without connecting first.
+ *
+ * <p>The client binds to the first cluster id that a node reports, because an address can pass to a node of another
+ * cluster. See docs/design/member-identity.md.
  */
 final class SessionPool {
     private static final Logger LOG = LoggerFactory.getLogger(SessionPool.class);
@@ -57,6 +60,9 @@ final class SessionPool {
     private @Nullable Listener listener;
     private long nextProbeNs;
     private boolean isStarted;
+
+    /** The cluster to which the client is bound, or 0 until a node has reported one. */
+    private long clusterId;
 
     SessionPool(
             SessionConfig config,
@@ -187,7 +193,7 @@ final class SessionPool {
             }
             case LEADER_CHANGED -> {
                 NodeSession session = bySession(event.sessionId(), event.nodeId());
-                if (session != null) {
+                if (session != null && checkCluster(session, event, nowNs) && session.isConfirmed()) {
                     session.recordActivity(nowNs);
                     int leaderNodeId = event.leaderNodeId();
                     long leaderTerm = event.leaderTerm();
@@ -213,7 +219,7 @@ final class SessionPool {
 
     private void onOpen(SessionEventDecoder event, long nowNs) {
         NodeSession session = byCorrelation(event.correlationId());
-        if (session == null || session.state() == NodeSession.State.CLOSED) {
+        if (session == null || session.state() == NodeSession.State.CLOSED || !checkCluster(session, event, nowNs)) {
             return;
         }
         int nodeId = event.nodeId();
@@ -231,9 +237,12 @@ final class SessionPool {
         int leaderNodeId = event.leaderNodeId();
         long leaderTerm = event.leaderTerm();
         session.onOpen(event, nowNs);
-        view.limits(event.maxMessageLength(), event.maxBatchPoints());
-        updateMembers(event, nowNs);
-        boolean leaderChanged = leaders.tracker(LeaderCache.METADATA_GROUP).onLeaderHint(leaderNodeId, leaderTerm);
+        boolean leaderChanged = false;
+        if (session.isConfirmed()) {
+            view.limits(event.maxMessageLength(), event.maxBatchPoints());
+            updateMembers(event, nowNs);
+            leaderChanged = leaders.tracker(LeaderCache.METADATA_GROUP).onLeaderHint(leaderNodeId, leaderTerm);
+        }
         if (isNew && listener != null) {
             listener.onSessionOpened(session);
         }
@@ -242,6 +251,56 @@ final class SessionPool {
         }
         session.requestRoutes();
         view.firstSession.complete(nodeId);
+    }
+
+    /** Binds the client if it is unbound. Ends the session and returns false if the node is in another cluster. */
+    private boolean checkCluster(NodeSession session, SessionEventDecoder event, long nowNs) {
+        long reported = event.clusterId();
+        boolean hasChanged = reported != session.clusterId();
+        if (clusterId == 0 && reported != 0 && config.mayBindThrough(session.endpoint())) {
+            clusterId = reported;
+            sessions.forEach(other -> other.onClusterIds(other.clusterId(), reported));
+        }
+        session.onClusterIds(reported, clusterId);
+        if (session.isForeign()) {
+            if (hasChanged && clusterId != 0) {
+                LOG.warn("Ignoring a node of another cluster: endpoint={}", session.endpoint());
+            }
+            session.decline(event.sessionId());
+            session.backOff(nowNs, "another cluster");
+            openMissingSessions(nowNs);
+            return false;
+        }
+        if (hasChanged) {
+            session.requestRoutes();
+        }
+        return true;
+    }
+
+    long clusterId() {
+        return clusterId;
+    }
+
+    /** Returns whether the leaders, log indexes and shard tables that arrive on a session describe the client's cluster. */
+    boolean isConfirmed(long sessionId) {
+        for (int i = 0; i < sessions.size(); i++) {
+            NodeSession session = sessions.get(i);
+            if (session.sessionId() == sessionId && !session.isConfirmed()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns a clause for error messages that names the nodes of other clusters, or an empty string. */
+    String describeForeignNodes() {
+        List<String> endpoints = sessions.stream()
+                .filter(NodeSession::isForeign)
+                .map(NodeSession::endpoint)
+                .toList();
+        return endpoints.isEmpty() || clusterId == 0
+                ? ""
+                : "; the nodes at " + endpoints + " belong to another cluster, which only a new client can use";
     }
 
     private void onRejected(SessionEventDecoder event, long nowNs) {
@@ -314,7 +373,7 @@ final class SessionPool {
 
     void onStatus(long sessionId, int nodeId, int leaderNodeId, long term, long nowNs) {
         recordActivity(sessionId, nowNs);
-        if (bySession(sessionId, nodeId) != null) {
+        if (bySession(sessionId, nodeId) != null && isConfirmed(sessionId)) {
             onLeaderHint(LeaderCache.METADATA_GROUP, leaderNodeId, term);
         }
     }
@@ -390,7 +449,8 @@ final class SessionPool {
             return firstOpen();
         }
         int nodeId = leaders.tracker(groupId).nodeId();
-        return nodeId == LeaderTracker.UNKNOWN ? null : openSession(nodeId);
+        NodeSession session = nodeId == LeaderTracker.UNKNOWN ? null : byNode(nodeId);
+        return session != null && session.isRoutable() ? session : null;
     }
 
     /**
@@ -412,7 +472,7 @@ final class SessionPool {
         NodeSession selected = leader(groupId);
         for (int i = 0; selected == null && i < sessions.size(); i++) {
             NodeSession session = sessions.get(i);
-            if (session.isOpen() && table.isMember(groupId, session.nodeId())) {
+            if (session.isRoutable() && table.isMember(groupId, session.nodeId())) {
                 selected = session;
             }
         }
@@ -429,7 +489,7 @@ final class SessionPool {
     @Nullable
     NodeSession firstOpen() {
         for (int i = 0; i < sessions.size(); i++) {
-            if (sessions.get(i).isOpen()) {
+            if (sessions.get(i).isRoutable()) {
                 return sessions.get(i);
             }
         }

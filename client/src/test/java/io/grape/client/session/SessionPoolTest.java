@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
+import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
@@ -32,6 +33,7 @@ class SessionPoolTest {
     private final Map<Integer, String> members = new TreeMap<>(Map.of(1, "node1:9000"));
     private SessionPool sessions = newSessionPool("node1:9000");
     private final Map<String, Long> portUnreachableCounts = new HashMap<>();
+    private final Map<Integer, Long> clusterIds = new HashMap<>();
     private long nowNs;
 
     /** A network that records connect requests and never replies. */
@@ -110,6 +112,9 @@ class SessionPoolTest {
     private void deliverEvent(int nodeId, SessionStatus status, long correlationId) {
         byte[] frame = ReplyFrames.sessionEvent(
                 new ReplyFrames.Event(correlationId, nodeId, nodeId, 1, 1), status, ErrorCode.OK, members, "");
+        new SessionEventEncoder()
+                .wrap(new UnsafeBuffer(frame), MessageHeaderDecoder.ENCODED_LENGTH)
+                .clusterId(clusterIds.getOrDefault(nodeId, 0L));
         sessions.onEvent(
                 new SessionEventDecoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderDecoder()),
                 nowNs);
@@ -121,6 +126,44 @@ class SessionPoolTest {
             sessions.recordActivity(1, nowNs);
             sessions.doWork(nowNs);
         }
+    }
+
+    @Test
+    void nodeOfAnotherClusterGetsNoSession() {
+        clusterIds.putAll(Map.of(1, 7L, 2, 7L, 3, 8L));
+        connectToTwoGroups();
+
+        assertThat(sessions.openSession(3)).isNull();
+        assertThat(sessions.replica(2).nodeId()).isEqualTo(2);
+        assertThat(sessions.describeForeignNodes()).contains("[node3:9000]");
+    }
+
+    @Test
+    void nodeIsChosenOnlyOnceItKnowsItsCluster() {
+        clusterIds.put(1, 7L);
+        connectToTwoGroups();
+        assertThat(sessions.openSession(2)).isNotNull();
+        assertThat(sessions.leader(1)).isNull();
+        assertThat(sessions.isConfirmed(2)).isFalse();
+
+        clusterIds.putAll(Map.of(2, 7L, 3, 8L));
+        deliverEvent(2, SessionStatus.LEADER_CHANGED);
+        deliverEvent(3, SessionStatus.LEADER_CHANGED);
+        assertThat(sessions.leader(1).nodeId()).isEqualTo(2);
+        assertThat(sessions.openSession(3)).isNull();
+    }
+
+    @Test
+    void localClientWaitsForTheClusterOfItsOwnNode() {
+        sessions = newSessionPool(ClientNetwork.IPC_ENDPOINT);
+        members.put(1, ClientNetwork.IPC_ENDPOINT);
+        clusterIds.put(2, 8L);
+        connectToTwoGroups();
+        assertThat(sessions.openSession(2)).isNull();
+
+        clusterIds.put(1, 7L);
+        deliverEvent(1, SessionStatus.LEADER_CHANGED);
+        assertThat(sessions.clusterId()).isEqualTo(7);
     }
 
     @Test

@@ -107,6 +107,7 @@ public final class ConformanceKit {
                     .maxMessageLength(131_072)
                     .maxBatchPoints(1024)
                     .commitIndex(17)
+                    .clusterId(7)
                     .isShared(BooleanType.FALSE)
                     .groupId(0);
             SessionEventEncoder.MembersEncoder members = event.membersCount(3);

@@ -1,7 +1,9 @@
 package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.node.DataDirectory;
@@ -10,6 +12,7 @@ import io.grape.store.recovery.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +24,57 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoveryScenario {
     @TempDir
     private Path directory;
+
+    @Test
+    void restartedMembersAndTheirClientsStayApartFromTheRecoveredNode() {
+        try (RecoveryFixture nodes = new RecoveryFixture(directory, 3)) {
+            nodes.start(1, 2, 3);
+            nodes.awaitReady(1, 2, 3);
+            try (GrapeClient early = nodes.connect(1)) {
+                RecoveryFixture.createPoints(early, 100);
+                Path old = nodes.stopAndMoveAside(1);
+                nodes.stop(2, 3);
+                nodes.recover(old, 1);
+                nodes.start(2);
+                nodes.awaitPage(1, "/cluster/health", "nodes [2] of another cluster");
+                nodes.start(3);
+                nodes.awaitPage(1, "/cluster/health", "yellow");
+
+                try (GrapeClient gateway = GrapeClient.connect(nodes.node(2)
+                                .clientConfig()
+                                .requestTimeout(RecoveryFixture.TIMEOUT)
+                                .build());
+                        GrapeClient recovered = nodes.connect(1)) {
+                    RecoveryFixture.upsertPoints(gateway, 150);
+                    assertThat(RecoveryFixture.countPoints(gateway)).isEqualTo(150);
+                    assertThat(RecoveryFixture.countPoints(early)).isEqualTo(150);
+                    assertThat(RecoveryFixture.countPoints(recovered)).isEqualTo(100);
+                }
+            }
+        }
+    }
+
+    @Test
+    void clientDoesNotFollowAnAddressToANewCluster() {
+        try (RecoveryFixture nodes = new RecoveryFixture(directory, 1)) {
+            nodes.start(1);
+            try (GrapeClient early = nodes.connect(1)) {
+                RecoveryFixture.createPoints(early, 1);
+                CollectionClient films = early.on("films").withTimeout(Duration.ofMillis(500));
+                nodes.wipe(1);
+                nodes.start(1);
+                try (GrapeClient late = nodes.connect(1)) {
+                    RecoveryFixture.createPoints(late, 5);
+                    Wait.until(
+                            "the client to notice the other cluster",
+                            () -> catchThrowable(() -> films.delete(0))
+                                    .getMessage()
+                                    .contains("belong to another cluster"));
+                    assertThat(RecoveryFixture.countPoints(late)).isEqualTo(5);
+                }
+            }
+        }
+    }
 
     @Test
     void recoversClusterThatGrewAndAdmitsNewNode() {
@@ -90,12 +144,10 @@ class RecoveryScenario {
 
     private static void assertNodeThreeHasNoVote(RecoveryFixture nodes) {
         try (GrapeClient client = nodes.connect(1)) {
-            Wait.until("yellow health with all nodes up", () -> {
-                ClusterReport report = ClusterReport.of(client);
-                return report.allNodesReachable()
-                        && report.health().equals("yellow")
-                        && nodes.page(report.leaderNodeId(), "/cluster/health").contains("yellow");
-            });
+            assertThat(ClusterReport.of(client).allNodesReachable()).isFalse();
+            nodes.awaitPage(1, "/cluster/health", "yellow");
+        }
+        try (GrapeClient client = nodes.connect(3)) {
             assertThat(client.node(3).statusAsync(0).join().isParticipating()).isFalse();
         }
         assertThat(nodes.page(3, "/readyz")).contains("unavailable", "group 0 on node 3 has no vote");

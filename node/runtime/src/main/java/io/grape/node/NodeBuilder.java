@@ -4,6 +4,7 @@ import io.grape.cluster.AutomaticIndexAgent;
 import io.grape.cluster.ExpiryAgent;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.health.DutyCycles;
+import io.grape.cluster.health.ForeignPeers;
 import io.grape.cluster.health.HealthMonitor;
 import io.grape.cluster.health.PipelineProbe;
 import io.grape.cluster.metadata.ClusterUidProposer;
@@ -126,6 +127,7 @@ final class NodeBuilder {
     private final NanoClock clock;
     private final NodeTelemetry telemetry;
     private final ClusterIdentity clusterIdentity;
+    private final ForeignPeers foreignPeers;
     private final GroupStatus status;
 
     private final WorkloadMonitor workload = new WorkloadMonitor();
@@ -146,6 +148,7 @@ final class NodeBuilder {
         this.bootstrapPolicy = bootstrapPolicy;
         this.environment = environment;
         this.clock = environment.clock();
+        this.foreignPeers = new ForeignPeers(clock);
         this.config = config;
         this.fatalHandler = fatalHandler;
         this.resources = resources;
@@ -193,7 +196,9 @@ final class NodeBuilder {
         int arenaBytes = journals.layout().count() == 1 ? INBOUND_ARENA_BYTES : SPLIT_ARENA_BYTES;
         NodeAssembly node = new NodeAssembly(replicas, () -> new InboundRing(INBOUND_SLOTS, arenaBytes));
         HostedGroups groups = node.groups();
-        transport.setClusterFilter(clusterFilter(groups));
+        ClusterIdFilter filter = clusterFilter(groups);
+        transport.setClusterFilter(filter);
+        SessionPolicy policy = sessionPolicy(filter);
         telemetry.setGroups(replicas::views, groups::isMember);
         telemetry.register(new QueryMetrics(
                 config.queryWorkers(),
@@ -206,7 +211,7 @@ final class NodeBuilder {
         var addresses = PeerDiscovery.of(config.nodeId(), node.nodes(), groups, node::leaderChanges, clock.nanoTime());
         PeerLink link = guard.admit(replicas, self -> newLink(self, transport, node, addresses));
         NodeThreads threads = createThreads(transport, journals.layout());
-        NodeAssembly.Agents agents = node.connect(ports(transport, link, journals.all(), syncAgents, threads));
+        NodeAssembly.Agents agents = node.connect(ports(transport, link, policy, journals.all(), syncAgents, threads));
         InboundAgent ingress = agents.ingress();
         link.setChunkHandler(ingress::onChunk);
         addresses.announceTo(agents.monitoring().monitor().peers()::suspected);
@@ -254,7 +259,13 @@ final class NodeBuilder {
     private PeerLink newLink(
             EndpointAnnouncer.Self self, NodeTransport transport, NodeAssembly node, PeerDiscovery addresses) {
         var announcer = new EndpointAnnouncer(
-                self, transport, node.nodes(), node.groups().metadata(), Proposer.into(node.rings()), clock.nanoTime());
+                self,
+                transport,
+                node.nodes(),
+                node.groups().metadata(),
+                Proposer.into(node.rings()),
+                foreignPeers::onMessage,
+                clock.nanoTime());
         return new PeerLink(transport, node.rings().maxLength(), addresses, announcer, clock);
     }
 
@@ -297,6 +308,7 @@ final class NodeBuilder {
         var sources = new HealthMonitor.Sources(
                 groups,
                 replicas().cluster(),
+                foreignPeers,
                 probes,
                 admissionCycles,
                 agents.monitoring().monitor().peers()::suspected,
@@ -336,7 +348,8 @@ final class NodeBuilder {
                 () -> groups.all().stream()
                         .map(HostedGroup::status)
                         .allMatch(raft -> raft.term() == 0 && raft.lastIndex() == 0),
-                clusterId -> ClusterIdentity.of(clusterId).write(config.dataDirectory()));
+                clusterId -> ClusterIdentity.of(clusterId).write(config.dataDirectory()),
+                foreignPeers::onMessage);
     }
 
     private void startQueryWorkers(NodeAssembly node, NodeThreads nodeThreads, HealthMonitor health) {
@@ -430,6 +443,7 @@ final class NodeBuilder {
     private NodeAssembly.Ports ports(
             NodeTransport transport,
             PeerLink link,
+            SessionPolicy policy,
             List<Journal> journals,
             List<JournalSyncAgent> syncAgents,
             NodeThreads threads) {
@@ -437,7 +451,7 @@ final class NodeBuilder {
         return new NodeAssembly.Ports(
                 transport,
                 link,
-                sessionPolicy(),
+                policy,
                 id -> durablePosition(journals.get(id), syncAgents.get(id)),
                 () -> "the next journal segment "
                         + disk.describeShortage(journals.getLast().config().segmentBytes()),
@@ -592,10 +606,14 @@ final class NodeBuilder {
         }
     }
 
-    private SessionPolicy sessionPolicy() {
+    private SessionPolicy sessionPolicy(ClusterIdFilter filter) {
         SecuritySettings security = config.operation().security();
         Authenticator authenticator = register(security.openAuthenticator(AuditLog.create(clock)));
-        return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond());
+        // Only a recovered cluster has an id for its peer messages. Its nodes know that id before they know the UID.
+        LongSupplier clusterId = () -> filter.clusterId() != 0
+                ? filter.clusterId()
+                : replicas().cluster().clusterUid();
+        return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond(), clusterId);
     }
 
     private JournalOpener journalOpener(DataDirectory data) {

@@ -6,10 +6,14 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeAddressesDecoder;
+import io.grape.codecs.sbe.NodeEndpointDecoder;
+import io.grape.codecs.sbe.VoteRequestDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroups;
 import io.grape.transport.ClusterFilter;
+import java.nio.ByteOrder;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
@@ -31,6 +35,7 @@ public final class ClusterIdFilter implements ClusterFilter {
 
     private final BooleanSupplier isEmpty;
     private final LongConsumer persist;
+    private final IntConsumer onForeignMember;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final AppendEntriesDecoder append = new AppendEntriesDecoder();
     private final InstallSnapshotDecoder snapshot = new InstallSnapshotDecoder();
@@ -42,11 +47,13 @@ public final class ClusterIdFilter implements ClusterFilter {
      * @param clusterId the id recorded in the data directory, or 0
      * @param isEmpty tests whether no local replica has a term or a log entry
      * @param persist durably records an adopted id
+     * @param onForeignMember receives the node id of a sender that takes part in another cluster
      */
-    public ClusterIdFilter(long clusterId, BooleanSupplier isEmpty, LongConsumer persist) {
+    public ClusterIdFilter(long clusterId, BooleanSupplier isEmpty, LongConsumer persist, IntConsumer onForeignMember) {
         this.clusterId = clusterId;
         this.isEmpty = isEmpty;
         this.persist = persist;
+        this.onForeignMember = onForeignMember;
         this.mayAdopt = clusterId == 0;
     }
 
@@ -91,6 +98,9 @@ public final class ClusterIdFilter implements ClusterFilter {
         if (templateId == NodeAddressesDecoder.TEMPLATE_ID && (mayAdopt || isAddressQuery(message, offset))) {
             return true;
         }
+        if (!mayAdopt) {
+            reportIfMember(templateId, message, offset);
+        }
         if (dropped++ % DROPS_PER_LOG_ENTRY == 0) {
             LOG.warn(
                     "Dropping messages from another cluster: clusterId={} senderClusterId={} dropped={}. Unless a node is"
@@ -100,6 +110,20 @@ public final class ClusterIdFilter implements ClusterFilter {
                     dropped);
         }
         return false;
+    }
+
+    /** A joining node also has another id at first, but sends none of these messages. */
+    private void reportIfMember(int templateId, DirectBuffer message, int offset) {
+        int senderOffset = switch (templateId) {
+            case VoteRequestDecoder.TEMPLATE_ID -> VoteRequestDecoder.sourceNodeIdEncodingOffset();
+            case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.sourceNodeIdEncodingOffset();
+            case NodeEndpointDecoder.TEMPLATE_ID -> NodeEndpointDecoder.nodeIdEncodingOffset();
+            default -> -1;
+        };
+        if (senderOffset >= 0) {
+            onForeignMember.accept(message.getInt(
+                    offset + MessageHeaderDecoder.ENCODED_LENGTH + senderOffset, ByteOrder.LITTLE_ENDIAN));
+        }
     }
 
     private boolean isAddressQuery(DirectBuffer message, int offset) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.agrona.AsciiSequenceView;
 import org.agrona.DirectBuffer;
@@ -61,6 +62,7 @@ public final class EndpointAnnouncer {
     private final ClusterState cluster;
     private final HostedGroup metadata;
     private final Proposer local;
+    private final IntConsumer onForeignMember;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final NodeEndpointEncoder encoder = new NodeEndpointEncoder();
@@ -79,15 +81,23 @@ public final class EndpointAnnouncer {
      * Creates an announcer.
      *
      * @param local proposes to groups that this node leads
+     * @param onForeignMember receives the node id of a sender with another cluster UID
      */
     public EndpointAnnouncer(
-            Self self, NodeTransport transport, ClusterNodes nodes, HostedGroup metadata, Proposer local, long nowNs) {
+            Self self,
+            NodeTransport transport,
+            ClusterNodes nodes,
+            HostedGroup metadata,
+            Proposer local,
+            IntConsumer onForeignMember,
+            long nowNs) {
         this.self = self;
         this.transport = transport;
         this.nodes = nodes;
         this.cluster = nodes.cluster();
         this.metadata = metadata;
         this.local = local;
+        this.onForeignMember = onForeignMember;
         this.ownEndpoint = self.endpoint().getBytes(StandardCharsets.UTF_8);
         this.lastCheckNs = nowNs;
         nodes.addMove(self.nodeId(), self.moves(), self.endpoint());
@@ -157,8 +167,12 @@ public final class EndpointAnnouncer {
         int nodeId = decoder.nodeId();
         int moves = decoder.moves();
         boolean isSameCluster = cluster.clusterUid() != 0 && decoder.clusterUid() == cluster.clusterUid();
+        if (!isSameCluster && cluster.clusterUid() != 0) {
+            onForeignMember.accept(nodeId);
+            return;
+        }
         // A node with new storage needs the leader's endpoint before it can learn the UID.
-        if (!isSameCluster && (cluster.clusterUid() != 0 || metadata.status().isParticipating())) {
+        if (!isSameCluster && metadata.status().isParticipating()) {
             return;
         }
         NodeRegistry registry = cluster.registry();

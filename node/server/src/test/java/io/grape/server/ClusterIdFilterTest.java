@@ -12,26 +12,29 @@ import org.junit.jupiter.api.Test;
 
 class ClusterIdFilterTest {
     private final List<Long> persisted = new ArrayList<>();
+    private final List<Integer> foreign = new ArrayList<>();
 
     @Test
     void nodeWithStateAcceptsOnlyItsOwnCluster() {
-        ClusterIdFilter original = new ClusterIdFilter(0, () -> false, persisted::add);
+        ClusterIdFilter original = new ClusterIdFilter(0, () -> false, persisted::add, foreign::add);
         assertThat(acceptsAppend(original, 7, 0)).isFalse();
         assertThat(acceptsAppend(original, 0, 0)).isTrue();
 
-        ClusterIdFilter restored = new ClusterIdFilter(7, () -> false, persisted::add);
+        ClusterIdFilter restored = new ClusterIdFilter(7, () -> false, persisted::add, foreign::add);
         assertThat(acceptsAppend(restored, 0, 0)).isFalse();
         assertThat(acceptsVoteRequest(restored, 8)).isFalse();
         assertThat(acceptsVoteRequest(restored, 7)).isTrue();
         assertThat(persisted).isEmpty();
+        assertThat(foreign).hasSize(3);
     }
 
     @Test
     void emptyNodeAdoptsOnlyTheIdOfTheFirstMetadataLeader() {
-        ClusterIdFilter filter = new ClusterIdFilter(0, () -> true, persisted::add);
+        ClusterIdFilter filter = new ClusterIdFilter(0, () -> true, persisted::add, foreign::add);
         assertThat(acceptsVoteRequest(filter, 7)).isFalse();
         assertThat(acceptsAppend(filter, 7, 1)).isFalse();
         assertThat(acceptsAppend(filter, 7, 0)).isTrue();
+        assertThat(foreign).isEmpty();
         assertThat(acceptsAppend(filter, 8, 0)).isFalse();
         assertThat(acceptsAppend(filter, 0, 0)).isFalse();
         assertThat(persisted).containsExactly(7L);
@@ -39,7 +42,7 @@ class ClusterIdFilterTest {
 
     @Test
     void queuedEntriesPreventAdoption() {
-        ClusterIdFilter filter = new ClusterIdFilter(0, () -> true, persisted::add);
+        ClusterIdFilter filter = new ClusterIdFilter(0, () -> true, persisted::add, foreign::add);
         assertThat(acceptsAppend(filter, 0, 1)).isTrue();
         assertThat(acceptsAppend(filter, 7, 0)).isFalse();
     }

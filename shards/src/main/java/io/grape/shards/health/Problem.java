@@ -67,6 +67,8 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         DIVERGED(Effect.FAILS_GROUP),
         /** The only copy of some points is damaged. */
         DAMAGED_POINTS(Effect.FAILS_GROUP),
+        /** Members of another cluster send messages to a node. */
+        OTHER_CLUSTER,
         /** A later release reported a kind that this one does not know. */
         UNKNOWN;
 

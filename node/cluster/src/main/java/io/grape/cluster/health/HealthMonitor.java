@@ -34,6 +34,7 @@ public final class HealthMonitor implements Agent {
 
     private final HostedGroups groups;
     private final ClusterState cluster;
+    private final ForeignPeers foreignPeers;
     private final IntPredicate isDiverged;
     private final LinkMonitor links;
     private final QuorumWatch quorums;
@@ -51,6 +52,7 @@ public final class HealthMonitor implements Agent {
      *
      * @param groups the local replicas
      * @param cluster the state of the metadata group
+     * @param foreignPeers the senders from other clusters
      * @param pipelines the probe of each pipeline, by number
      * @param admission the duty cycles of the admission thread
      * @param suspected supplies the peers that the failure detector suspects
@@ -62,6 +64,7 @@ public final class HealthMonitor implements Agent {
     public record Sources(
             HostedGroups groups,
             ClusterState cluster,
+            ForeignPeers foreignPeers,
             List<PipelineProbe> pipelines,
             DutyCycles admission,
             Supplier<Set<Integer>> suspected,
@@ -74,6 +77,7 @@ public final class HealthMonitor implements Agent {
     public HealthMonitor(Sources sources, PeerSender peers, NanoClock clock) {
         this.groups = sources.groups();
         this.cluster = sources.cluster();
+        this.foreignPeers = sources.foreignPeers();
         this.isDiverged = sources.isDiverged();
         this.links = sources.links();
         this.quorums = new QuorumWatch(groups.nodeId());
@@ -104,6 +108,7 @@ public final class HealthMonitor implements Agent {
                         "the replicas of group " + group.groupId() + " differ, and no majority agrees"));
             }
         }
+        problems.addAll(foreignPeers.problems(groups.nodeId()));
         sampled = problems;
 
         // A report of a brief state, such as a leadership transfer, would outlast it.

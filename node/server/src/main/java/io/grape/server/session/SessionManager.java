@@ -74,6 +74,7 @@ public final class SessionManager implements AutoCloseable {
     private final SessionPolicy policy;
     private final Int2IntHashMap notifiedLeaders = new Int2IntHashMap(Integer.MIN_VALUE);
     private List<MemberConfig> notifiedMembers;
+    private long clusterId;
     private long lastLeaderPollNs;
     private long keysGeneration;
     private long failureWindowStartNs;
@@ -322,6 +323,9 @@ public final class SessionManager implements AutoCloseable {
     /** Sends queued replies, completes handshakes, closes expired or revoked sessions, and reports leader changes. */
     public int doWork(long nowNs) {
         int work = 0;
+        if (clusterId == 0) {
+            learnClusterId();
+        }
         if (nowNs - lastLeaderPollNs
                 >= LEADER_POLL_INTERVAL_NS * Math.ceilDiv(groups.all().size(), GROUPS_PER_POLL_INTERVAL)) {
             lastLeaderPollNs = nowNs;
@@ -347,6 +351,15 @@ public final class SessionManager implements AutoCloseable {
             }
         }
         return work;
+    }
+
+    /** Repeats the leader events, which clients have ignored while they lacked the id. */
+    private void learnClusterId() {
+        clusterId = policy.clusterId().getAsLong();
+        if (clusterId != 0) {
+            groups.all().forEach(group -> notifiedLeaders.put(group.groupId(), NOT_NOTIFIED));
+            notifyLeaderChanges();
+        }
     }
 
     private void notifyLeaderChanges() {
@@ -425,6 +438,7 @@ public final class SessionManager implements AutoCloseable {
                 .maxBatchPoints(limits.maxBatchPoints())
                 .commitIndex(isRejected ? 0 : status.commitIndex())
                 .groupId(group.groupId())
+                .clusterId(isRejected ? 0 : clusterId)
                 .featureVersion(
                         isRejected ? FeatureVersion.UNKNOWN : group.state().featureVersion())
                 .isShared(session.callers() == null ? BooleanType.FALSE : BooleanType.TRUE);

@@ -10,12 +10,14 @@ import java.util.function.LongSupplier;
  * @param authenticator verifies client credentials
  * @param failuresPerSecond maximum rate of responses to failed authentications. Further attempts are ignored, so that
  *     an attacker cannot make the node open unlimited streams
+ * @param clusterId supplies the id to which clients bind, or 0 while the node does not know its cluster
  */
-public record SessionPolicy(LongSupplier sessionIds, Authenticator authenticator, int failuresPerSecond) {
+public record SessionPolicy(
+        LongSupplier sessionIds, Authenticator authenticator, int failuresPerSecond, LongSupplier clusterId) {
     private static final int DEFAULT_FAILURES_PER_SECOND = 10;
 
     /** Returns a policy that accepts every client. */
     public static SessionPolicy unauthenticated(LongSupplier sessionIds) {
-        return new SessionPolicy(sessionIds, Authenticator.NONE, DEFAULT_FAILURES_PER_SECOND);
+        return new SessionPolicy(sessionIds, Authenticator.NONE, DEFAULT_FAILURES_PER_SECOND, () -> 0);
     }
 }

@@ -153,7 +153,8 @@ class SessionManagerTest {
             () -> members,
             NodeLimits.defaults(),
             0,
-            new SessionPolicy(new java.util.SplittableRandom(1)::nextLong, authenticator, FAILURES_PER_SECOND));
+            new SessionPolicy(
+                    new java.util.SplittableRandom(1)::nextLong, authenticator, FAILURES_PER_SECOND, () -> 0));
 
     private HostedGroups groups() {
         ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)));
