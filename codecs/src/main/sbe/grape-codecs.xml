@@ -859,8 +859,9 @@
         <field name="groupId" id="4" type="int32" description="Raft group id"/>
         <field name="isQuarantined" id="5" type="BooleanType" description="Whether the replica has found corruption"/>
     </sbe:message>
-    <sbe:message name="HealthReport" id="450" description="Peer message: repeated while the sender observes health problems">
+    <sbe:message name="HealthReport" id="450" description="Peer message: repeated while the sender observes health problems or has a key file">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
+        <field name="keysDigest" id="3" type="int64" description="Digest of the keys in the sender's key file, or 0 if it has none"/>
         <data name="problems" id="2" type="varDataEncoding" description="Replaces the sender's previous report; see ProblemCodec"/>
     </sbe:message>
     <sbe:message name="AutomaticIndexReport" id="451" description="Peer message: a leader's automatic payload indexes of a collection, or those that a follower's reads need">

@@ -128,6 +128,7 @@ final class NodeBuilder {
     private final NodeTelemetry telemetry;
     private final ClusterIdentity clusterIdentity;
     private final ForeignPeers foreignPeers;
+    private final Authenticator authenticator;
     private final GroupStatus status;
 
     private final WorkloadMonitor workload = new WorkloadMonitor();
@@ -154,6 +155,7 @@ final class NodeBuilder {
         this.resources = resources;
         this.clusterIdentity = ClusterIdentity.read(config.dataDirectory());
         clusterIdentity.validate(config.nodeId());
+        this.authenticator = register(config.operation().security().openAuthenticator(AuditLog.create(clock)));
         this.checkpointResources = register(checkpointResources());
         this.status = build();
         isStarted = true;
@@ -309,6 +311,7 @@ final class NodeBuilder {
                 groups,
                 replicas().cluster(),
                 foreignPeers,
+                authenticator::keysDigest,
                 probes,
                 admissionCycles,
                 agents.monitoring().monitor().peers()::suspected,
@@ -608,7 +611,6 @@ final class NodeBuilder {
 
     private SessionPolicy sessionPolicy(ClusterIdFilter filter) {
         SecuritySettings security = config.operation().security();
-        Authenticator authenticator = register(security.openAuthenticator(AuditLog.create(clock)));
         // Only a recovered cluster has an id for its peer messages. Its nodes know that id before they know the UID.
         LongSupplier clusterId = () -> filter.clusterId() != 0
                 ? filter.clusterId()

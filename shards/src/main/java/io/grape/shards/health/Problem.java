@@ -69,6 +69,8 @@ public record Problem(Kind kind, int nodeId, int groupId, int collectionId, bool
         DAMAGED_POINTS(Effect.FAILS_GROUP),
         /** Members of another cluster send messages to a node. */
         OTHER_CLUSTER,
+        /** Two nodes have had different API keys for over a minute. */
+        KEYS_DIFFER,
         /** A later release reported a kind that this one does not know. */
         UNKNOWN;
 

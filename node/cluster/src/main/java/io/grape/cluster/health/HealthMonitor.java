@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -53,6 +54,7 @@ public final class HealthMonitor implements Agent {
      * @param groups the local replicas
      * @param cluster the state of the metadata group
      * @param foreignPeers the senders from other clusters
+     * @param keysDigest supplies the digest of the key file, or 0
      * @param pipelines the probe of each pipeline, by number
      * @param admission the duty cycles of the admission thread
      * @param suspected supplies the peers that the failure detector suspects
@@ -65,6 +67,7 @@ public final class HealthMonitor implements Agent {
             HostedGroups groups,
             ClusterState cluster,
             ForeignPeers foreignPeers,
+            LongSupplier keysDigest,
             List<PipelineProbe> pipelines,
             DutyCycles admission,
             Supplier<Set<Integer>> suspected,
@@ -84,7 +87,7 @@ public final class HealthMonitor implements Agent {
         this.progress = new ProgressCheck(
                 groups, sources.pipelines(), sources.admission(), sources.suspected(), links::brokenLinks);
         this.storage = new StorageCheck(groups, sources.disk(), sources.limits());
-        this.reports = new PeerReports(groups, peers, clock);
+        this.reports = new PeerReports(groups, peers, sources.keysDigest(), clock);
         this.clock = clock;
         this.runningTime = new PauseAwareClock(clock.nanoTime(), 4 * INTERVAL_NS);
     }
@@ -109,6 +112,7 @@ public final class HealthMonitor implements Agent {
             }
         }
         problems.addAll(foreignPeers.problems(groups.nodeId()));
+        problems.addAll(reports.keyProblems());
         sampled = problems;
 
         // A report of a brief state, such as a leadership transfer, would outlast it.

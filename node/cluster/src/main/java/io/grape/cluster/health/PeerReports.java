@@ -8,45 +8,60 @@ import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.ProblemCodec;
 import io.grape.store.group.HostedGroups;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Exchanges problems with the other nodes, so that each can show the health of the whole cluster. A healthy cluster
- * sends nothing. Thread-safe, except that only the health thread calls {@link #send}.
+ * sends only the digests of its key files. Thread-safe, except that only the health thread calls {@link #send}.
  */
 final class PeerReports {
     private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DIGEST_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Allows for a new key file that reaches the nodes one by one. */
+    private static final long KEYS_GRACE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final HostedGroups groups;
     private final PeerSender peers;
+    private final LongSupplier keysDigest;
     private final NanoClock clock;
     private final Map<Integer, Report> byNode = new ConcurrentHashMap<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private boolean hasReported;
+    private long sentNs;
 
-    private record Report(List<Problem> problems, long receivedNs) {}
+    /** @param keysMatchedNs when the peer last had the same keys as this node, or began to report */
+    private record Report(List<Problem> problems, long receivedNs, long keysMatchedNs) {}
 
-    PeerReports(HostedGroups groups, PeerSender peers, NanoClock clock) {
+    PeerReports(HostedGroups groups, PeerSender peers, LongSupplier keysDigest, NanoClock clock) {
         this.groups = groups;
         this.peers = peers;
         this.clock = clock;
+        this.keysDigest = keysDigest;
+        this.sentNs = clock.nanoTime();
     }
 
     void send(List<Problem> problems) {
-        if (problems.isEmpty() && !hasReported) {
+        long digest = keysDigest.getAsLong();
+        boolean isDigestDue = digest != 0 && clock.nanoTime() - sentNs >= DIGEST_INTERVAL_NS;
+        if (problems.isEmpty() && !hasReported && !isDigestDue) {
             return;
         }
         hasReported = !problems.isEmpty();
+        sentNs = clock.nanoTime();
         byte[] encoded = ProblemCodec.encode(problems);
         int length = new HealthReportEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .sourceNodeId(groups.nodeId())
+                .keysDigest(digest)
                 .putProblems(encoded, 0, encoded.length)
                 .limit();
         for (int nodeId : groups.members(HostedGroups.METADATA)) {
@@ -61,7 +76,15 @@ final class PeerReports {
         if (groups.members(HostedGroups.METADATA).contains(report.sourceNodeId())) {
             byte[] encoded = new byte[report.problemsLength()];
             report.getProblems(encoded, 0, encoded.length);
-            byNode.put(report.sourceNodeId(), new Report(ProblemCodec.decode(encoded), clock.nanoTime()));
+            long nowNs = clock.nanoTime();
+            Report previous = byNode.get(report.sourceNodeId());
+            long keysMatchedNs = nowNs;
+            if (report.keysDigest() != keysDigest.getAsLong()
+                    && previous != null
+                    && nowNs - previous.receivedNs() < KEYS_GRACE_NS) {
+                keysMatchedNs = previous.keysMatchedNs();
+            }
+            byNode.put(report.sourceNodeId(), new Report(ProblemCodec.decode(encoded), nowNs, keysMatchedNs));
         }
     }
 
@@ -71,5 +94,21 @@ final class PeerReports {
                 .filter(report -> nowNs - report.receivedNs() < EXPIRY_NS)
                 .flatMap(report -> report.problems().stream())
                 .toList();
+    }
+
+    /** Returns a problem for each peer whose keys have differed from this node's for too long. */
+    List<Problem> keyProblems() {
+        long nowNs = clock.nanoTime();
+        int self = groups.nodeId();
+        List<Problem> problems = new ArrayList<>();
+        byNode.forEach((peer, report) -> {
+            if (nowNs - report.receivedNs() < EXPIRY_NS
+                    && report.receivedNs() - report.keysMatchedNs() >= KEYS_GRACE_NS) {
+                String message = "the key files of nodes " + Math.min(self, peer) + " and " + Math.max(self, peer)
+                        + " have differed for over a minute; copy the same security.keys-file to every node";
+                problems.add(Problem.of(Problem.Kind.KEYS_DIFFER, self, HostedGroups.METADATA, false, message));
+            }
+        });
+        return problems;
     }
 }

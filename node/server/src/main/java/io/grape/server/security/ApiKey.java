@@ -4,12 +4,14 @@ import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
 import io.grape.model.ModelException;
 import io.grape.model.schema.Names;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -91,6 +93,12 @@ public record ApiKey(String name, Role role, List<String> collections, byte[] sa
     boolean matches(String token) {
         String secret = token.substring(Math.min(token.length(), PREFIX.length() + name.length() + 1));
         return MessageDigest.isEqual(hash, hash(salt, secret));
+    }
+
+    /** Returns a digest of the stored hash, the name and the permissions. */
+    long digest() {
+        String permissions = name + ":" + role + ":" + String.join(":", new TreeSet<>(collections));
+        return ByteBuffer.wrap(hash(hash, permissions)).getLong();
     }
 
     private static byte[] hash(byte[] salt, String secret) {

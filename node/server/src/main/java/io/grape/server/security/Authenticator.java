@@ -39,6 +39,11 @@ public interface Authenticator extends AutoCloseable {
     /** Returns a counter that changes whenever the results of {@link #isValid} may have changed. */
     long generation();
 
+    /** Returns a digest of the loaded key file that ignores its order and layout, or 0 if there is none. Thread-safe. */
+    default long keysDigest() {
+        return 0;
+    }
+
     /** Stops updating the credentials. */
     @Override
     default void close() {}

@@ -50,7 +50,7 @@ public final class KeyAuthenticator implements Authenticator {
         }
     }
 
-    private record Keys(long generation, String contents, Map<String, Entry> byName) {}
+    private record Keys(long generation, String contents, Map<String, Entry> byName, long digest) {}
 
     private KeyAuthenticator(Path file, AuditLog audit, Keys keys) {
         this.audit = audit;
@@ -74,7 +74,7 @@ public final class KeyAuthenticator implements Authenticator {
 
     /** Like {@link #open(Path)}, and audits the keys that a reload adds, changes or removes. */
     public static KeyAuthenticator open(Path file, AuditLog audit) {
-        KeyAuthenticator authenticator = new KeyAuthenticator(file, audit, read(file, new Keys(0, "", Map.of())));
+        KeyAuthenticator authenticator = new KeyAuthenticator(file, audit, read(file, new Keys(0, "", Map.of(), 0)));
         var _ = authenticator.reloader.scheduleWithFixedDelay(
                 authenticator::reloadIfModified, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
         return authenticator;
@@ -89,7 +89,10 @@ public final class KeyAuthenticator implements Authenticator {
                     key.name(),
                     existing != null && existing.hasSameKey(key) ? existing : new Entry(key, key.principal()));
         }
-        return new Keys(previous.generation() + 1, contents, byName);
+        long digest = byName.values().stream()
+                .mapToLong(entry -> entry.key().digest())
+                .sum();
+        return new Keys(previous.generation() + 1, contents, byName, digest);
     }
 
     private static String contents(Path file) {
@@ -155,6 +158,11 @@ public final class KeyAuthenticator implements Authenticator {
     @Override
     public long generation() {
         return keys.generation();
+    }
+
+    @Override
+    public long keysDigest() {
+        return keys.digest();
     }
 
     @Override

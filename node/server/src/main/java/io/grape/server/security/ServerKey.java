@@ -116,6 +116,11 @@ public final class ServerKey {
             }
 
             @Override
+            public long keysDigest() {
+                return others == null ? 0 : others.keysDigest();
+            }
+
+            @Override
             public void close() {
                 CloseHelper.close(others);
             }

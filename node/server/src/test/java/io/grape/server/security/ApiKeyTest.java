@@ -30,6 +30,22 @@ class ApiKeyTest {
     private Path directory;
 
     @Test
+    void digestCoversSecretsAndPermissionsButNotTheirOrder() {
+        ApiKey key = ApiKey.generate("a", Role.READ, List.of("x", "y"), new SecureRandom())
+                .key();
+        assertThat(new ApiKey("a", Role.READ, List.of("y", "x"), key.salt(), key.hash()).digest())
+                .isEqualTo(key.digest());
+        assertThat(List.of(
+                        key,
+                        new ApiKey("a", Role.WRITE, key.collections(), key.salt(), key.hash()),
+                        new ApiKey("a", Role.READ, List.of("x"), key.salt(), key.hash()),
+                        ApiKey.generate("a", Role.READ, key.collections(), new SecureRandom())
+                                .key()))
+                .map(ApiKey::digest)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void reloadIsAuditedAndIgnoresTheModificationTime() throws Exception {
         Path file = directory.resolve("keys.yaml");
         ApiKey kept = ApiKey.generate("kept", Role.READ, RANDOM).key();
