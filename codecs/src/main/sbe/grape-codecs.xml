@@ -213,6 +213,7 @@
             <validValue name="NODE_NOT_EMPTY" description="The node still hosts replicas, or a group created for it still owns shards">108</validValue>
             <validValue name="TIMED_OUT" description="No reply before the deadline; the outcome is unknown">120</validValue>
             <validValue name="CLIENT_CLOSED" description="The client was closed while the request was in flight">121</validValue>
+            <validValue name="OUTCOME_UNKNOWN" description="A write may have been applied, but its resend or confirmation failed">122</validValue>
             <validValue name="INTERNAL" description="A bug in Grape">200</validValue>
         </enum>
 

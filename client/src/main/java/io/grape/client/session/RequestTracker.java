@@ -382,11 +382,7 @@ final class RequestTracker implements SessionPool.Listener {
     private void applyRetryAction(
             RetryPolicy.Action action, RequestSlot slot, NodeSession session, Rejection rejection) {
         switch (action) {
-            case FAIL -> {
-                boolean isOutcomeUnknown =
-                        slot.isWrite && slot.isUncertain && !RetryPolicy.isDeterministic(rejection.code());
-                fail(slot, rejection.code(), rejectionMessage(rejection.message(), isOutcomeUnknown));
-            }
+            case FAIL -> fail(slot, rejection.code(), rejection.message());
             case RETRY_LATER ->
                 scheduleResend(slot, nowNs + RetryPolicy.backoffNs(rejection, slot.backoffs++, slot.isWrite), false);
             case FOLLOW_LEADER -> {
@@ -455,10 +451,7 @@ final class RequestTracker implements SessionPool.Listener {
                 if (target == null || target.equals(session)) {
                     String message = "the node at " + session.endpoint()
                             + " rejected the API key; check that every node has the same keys";
-                    fail(
-                            slot,
-                            ErrorCode.AUTHENTICATION_FAILED,
-                            rejectionMessage(message, slot.isWrite && slot.isUncertain));
+                    fail(slot, ErrorCode.AUTHENTICATION_FAILED, message);
                 }
             }
         }
@@ -533,7 +526,7 @@ final class RequestTracker implements SessionPool.Listener {
         // The probes may still find a leader that has just been elected.
         String reason = nowNs - slot.startNs < PROBE_AFTER_NS ? null : missingQuorum.apply(slot.groupId);
         if (reason != null) {
-            fail(slot, ErrorCode.NO_QUORUM, rejectionMessage(reason, slot.isWrite && slot.isUncertain));
+            fail(slot, ErrorCode.NO_QUORUM, reason);
         }
     }
 
@@ -569,11 +562,20 @@ final class RequestTracker implements SessionPool.Listener {
         if (slot.isUnsentWrite) {
             unsentWrites.remove(slot);
         }
-        if (slot.isWrite && mayHaveBeenApplied(slot, code)) {
+        boolean isOutcomeUnknown = slot.isWrite && mayHaveBeenApplied(slot, code);
+        if (isOutcomeUnknown) {
             handler.onOutcomeUnknown();
         }
         finish(slot);
-        handler.onError(code, message);
+        if (isOutcomeUnknown && !RetryPolicy.leavesOutcomeOpen(code)) {
+            // A leader checks keys, quotas and capacity before the log, and therefore before deduplication.
+            handler.onError(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "the write may have been applied, because an earlier attempt received no response;"
+                            + " the last attempt failed with " + code + ": " + message);
+        } else {
+            handler.onError(code, message);
+        }
     }
 
     private static boolean mayHaveBeenApplied(RequestSlot slot, ErrorCode code) {
@@ -647,12 +649,6 @@ final class RequestTracker implements SessionPool.Listener {
                     .append(slot.lastMessage);
         }
         return message.append(sessions.describeForeignNodes()).toString();
-    }
-
-    private static String rejectionMessage(String message, boolean isOutcomeUnknown) {
-        return isOutcomeUnknown
-                ? message + "; an earlier attempt received no response, so its outcome is unknown"
-                : message;
     }
 
     private static String notMemberMessage(RequestSlot slot) {

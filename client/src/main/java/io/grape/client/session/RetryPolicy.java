@@ -94,7 +94,17 @@ final class RetryPolicy {
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> true;
             // The state machine records this outcome, so every attempt receives the same one.
-            case VERSION_MISMATCH, STALE_CATALOG, UNKNOWN_POINT, PAYLOAD_CONFLICT -> true;
+            case VERSION_MISMATCH, STALE_CATALOG, UNKNOWN_POINT, PAYLOAD_CONFLICT, COLLECTION_EXISTS -> true;
+            // Whatever an earlier attempt wrote was dropped with the collection.
+            case UNKNOWN_COLLECTION -> true;
+            default -> false;
+        };
+    }
+
+    /** Returns whether a code already tells the caller that a write may have been applied. */
+    static boolean leavesOutcomeOpen(ErrorCode code) {
+        return switch (code) {
+            case TIMED_OUT, LEADERSHIP_LOST, SESSION_EXPIRED, CLIENT_CLOSED, IO_FAILURE -> true;
             default -> false;
         };
     }

@@ -187,11 +187,17 @@ class KnownIndexTest {
     }
 
     @Test
+    void quotaDoesNotRejectAWriteThatMayBeStored() {
+        reject(sendWriteWithUnknownOutcome(), ErrorCode.STRICT_MODE_VIOLATION);
+        assertThat(lostWrite.code).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    }
+
+    @Test
     void sessionExpiryAfterUncertainAttemptReportsUnknownOutcome() {
         RequestSlot slot = sendWriteWithUnknownOutcome();
         reject(slot, ErrorCode.SESSION_EXPIRED);
         assertThat(lostWrite.code).isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(lostWrite.text).endsWith("its outcome is unknown");
+        assertThat(lostWrite.text).isEqualTo("rejected: SESSION_EXPIRED");
         assertThat(lostWrite.completions).isOne();
     }
 

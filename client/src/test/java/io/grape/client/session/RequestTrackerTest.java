@@ -94,8 +94,8 @@ class RequestTrackerTest {
         client.cycle();
         assertThat(slot.state).isEqualTo(RequestSlot.State.SENT);
         reject(slot, ErrorCode.MEMORY_LIMIT, 1000);
-        assertThat(lostWrite.code).isEqualTo(ErrorCode.MEMORY_LIMIT);
-        assertThat(lostWrite.text).startsWith("rejected: MEMORY_LIMIT").endsWith("its outcome is unknown");
+        assertThat(lostWrite.code).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+        assertThat(lostWrite.text).startsWith("the write may have been applied").endsWith("rejected: MEMORY_LIMIT");
     }
 
     @Test

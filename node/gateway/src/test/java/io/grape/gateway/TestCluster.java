@@ -64,7 +64,7 @@ public final class TestCluster implements AutoCloseable {
         return start(directory, size, 3, secured);
     }
 
-    /** Starts nodes whose data groups have at most the given number of replicas. */
+    /** Starts nodes whose data groups have at most that many replicas. Node N reads its keys through the link {@code keysN}. */
     public static TestCluster start(Path directory, int size, int replicas, boolean secured) {
         TestCluster cluster = new TestCluster();
         try {
@@ -84,7 +84,11 @@ public final class TestCluster implements AutoCloseable {
         sync: {policy: none}
         http: {enabled: false}
         """.formatted(id, members, replicas, directory.resolve("data" + id))
-                                + (secured ? "security: {keys-file: '" + keysFile + "'}" : ""));
+                                + (secured
+                                        ? "security: {keys-file: '"
+                                                + Files.createSymbolicLink(directory.resolve("keys" + id), keysFile)
+                                                + "'}"
+                                        : ""));
                 cluster.nodes.add(GrapeNode.launch(NodeConfigFile.load(file, Map.of())));
                 cluster.gateways.add(Gateway.start(GatewaySettings.loopback(), cluster.host(id)));
             }

@@ -304,7 +304,8 @@ final class FileIngest {
      */
     static boolean mayBeCommitted(ErrorCode code) {
         return switch (code) {
-            case TIMED_OUT, CLIENT_CLOSED, LEADERSHIP_LOST, SESSION_EXPIRED, INTERNAL, IO_FAILURE -> true;
+            case TIMED_OUT, OUTCOME_UNKNOWN, CLIENT_CLOSED, LEADERSHIP_LOST, SESSION_EXPIRED, INTERNAL, IO_FAILURE ->
+                true;
             case MEMORY_LIMIT, STORAGE_FULL, FORBIDDEN, RATE_LIMITED, STRICT_MODE_VIOLATION -> true;
             default -> false;
         };

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Reads and changes the catalog. All methods block. Thread-safe.
@@ -95,8 +96,7 @@ public final class CatalogClient {
 
     public CollectionInfo create(String name, CollectionSchema schema, boolean mustBeNew) {
         Names.checkCollection(name);
-        commit(router.request().createCollection(name, schema, mustBeNew));
-        return get(name);
+        return commit(router.request().createCollection(name, schema, mustBeNew), () -> get(name));
     }
 
     public void drop(String name) {
@@ -107,28 +107,37 @@ public final class CatalogClient {
                     "'" + name + "' is an alias; delete the alias, or drop collection '" + info.name()
                             + "' by its own name");
         }
-        commit(router.request().dropCollection(info));
-        awaitPropagation(name);
+        commit(router.request().dropCollection(info), () -> awaitPropagation(name));
     }
 
     public CollectionInfo rename(CollectionInfo info, String name) {
         Names.checkCollection(name);
-        commit(router.request().renameCollection(info, name));
-        return get(name);
+        return commit(router.request().renameCollection(info, name), () -> get(name));
     }
 
     public CollectionInfo alter(CollectionInfo info, List<SchemaChange> changes) {
-        commit(router.request().alterCollection(info, changes));
-        return refresh(info);
+        return commit(router.request().alterCollection(info, changes), () -> refresh(info));
     }
 
     public void updateAliases(List<AliasAction> actions) {
-        commit(router.request().updateAliases(actions));
-        awaitPropagation("");
+        commit(router.request().updateAliases(actions), () -> awaitPropagation(""));
     }
 
-    private void commit(ClientRequest request) {
+    /** Commits a change, and returns the result of a lookup that waits for the data groups. */
+    private <T> T commit(ClientRequest request, Supplier<T> lookup) {
         router.await(request, ReplyDecoder::write);
+        try {
+            return lookup.get();
+        } catch (GrapeException failure) {
+            ErrorCode code = failure.code();
+            if (code == ErrorCode.UNKNOWN_COLLECTION) {
+                throw failure; // A later change has removed it.
+            }
+            throw new GrapeException(
+                    code == ErrorCode.TIMED_OUT ? code : ErrorCode.OUTCOME_UNKNOWN,
+                    "the change is committed, but not every group has confirmed it: " + failure.getMessage(),
+                    failure);
+        }
     }
 
     private Listing fetch(String name) {

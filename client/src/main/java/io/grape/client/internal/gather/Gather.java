@@ -70,6 +70,12 @@ public abstract class Gather {
         }
 
         @Override
+        public void onOutcomeUnknown() {
+            // The error that follows replaces any rejection, which would claim that the failed parts had no effect.
+            firstErrorCode = ErrorCode.OK;
+        }
+
+        @Override
         public void onPart(int groupId, long index) {
             target.onPart(groupId, index);
         }

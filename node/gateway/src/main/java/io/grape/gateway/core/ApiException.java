@@ -40,6 +40,9 @@ public final class ApiException extends RuntimeException {
             return internal(failure);
         }
         String text = String.valueOf(error.getMessage());
+        if (error instanceof UpdateException update && isPartialBecauseOfANode(update)) {
+            return unavailable(text);
+        }
         return switch (error.code()) {
             case MALFORMED_REQUEST -> new ApiException(400, "Format error in JSON body: " + text);
             case VALIDATION_FAILED -> new ApiException(422, "Validation error in JSON body: " + text);
@@ -87,6 +90,7 @@ public final class ApiException extends RuntimeException {
                     SESSION_UNKNOWN,
                     SESSION_EXPIRED,
                     STALE_CATALOG,
+                    OUTCOME_UNKNOWN,
                     IO_FAILURE,
                     CLIENT_CLOSED -> unavailable(text);
             case MEMORY_LIMIT, STORAGE_FULL -> new ApiException(507, "Insufficient storage: " + text);
@@ -99,14 +103,21 @@ public final class ApiException extends RuntimeException {
         int seconds = error.code() == ErrorCode.RATE_LIMITED
                 ? RateLimiter.retryAfterSeconds(error).orElse(0)
                 : 1;
-        return isSafeToRepeat(error)
-                ? new ApiException(429, "Rate limiting exceeded: " + text, seconds)
-                : unavailable(text);
+        return new ApiException(429, "Rate limiting exceeded: " + text, seconds);
     }
 
-    /** Clients repeat a request after 429, which must not apply a part of an update twice. */
-    private static boolean isSafeToRepeat(GrapeException error) {
-        return !(error instanceof UpdateException update) || update.hadNoEffect();
+    /** A 4xx would blame the request, and clients would assume that nothing was written or repeat all of it. */
+    private static boolean isPartialBecauseOfANode(UpdateException update) {
+        return !update.hadNoEffect()
+                && switch (update.code()) {
+                    case AUTHENTICATION_FAILED, FORBIDDEN, UNSUPPORTED_VERSION -> true;
+                    case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW, RATE_LIMITED -> true;
+                    // The client checks the content first, except for the length of a text. Any other violation is a
+                    // quota.
+                    case STRICT_MODE_VIOLATION ->
+                        !String.valueOf(update.getMessage()).contains("max_length");
+                    default -> false;
+                };
     }
 
     static ApiException unavailable(String reason) {

@@ -2,9 +2,17 @@ package io.grape.gateway.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.client.collection.UpdateException;
+import io.grape.client.collection.UpdateException.Part;
+import io.grape.client.collection.UpdateException.Status;
+import io.grape.client.collection.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import java.util.BitSet;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiExceptionTest {
     @Test
@@ -26,5 +34,32 @@ class ApiExceptionTest {
         assertThat(ApiException.of(new GrapeException(ErrorCode.IO_FAILURE, "lost"))
                         .status())
                 .isEqualTo(503);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AUTHENTICATION_FAILED, 401, 503",
+        "FORBIDDEN, 403, 503",
+        "STRICT_MODE_VIOLATION, 400, 503",
+        "RATE_LIMITED, 429, 503",
+        "STORAGE_FULL, 507, 507",
+        "UNKNOWN_POINT, 404, 404",
+        "VERSION_MISMATCH, 412, 412"
+    })
+    void statusDependsOnTheOtherParts(ErrorCode code, int withoutEffect, int partial) {
+        assertThat(rejectedBeside(code, Status.NOT_SENT).status()).isEqualTo(withoutEffect);
+        assertThat(rejectedBeside(code, Status.APPLIED).status()).isEqualTo(partial);
+        assertThat(rejectedBeside(code, Status.APPLIED)).hasMessageContaining("changed 22 points");
+        assertThat(rejectedBeside(code, Status.UNKNOWN).status()).isEqualTo(503);
+    }
+
+    private static ApiException rejectedBeside(ErrorCode code, Status other) {
+        var rejection = new GrapeException(code, "rejected");
+        var otherError = other == Status.UNKNOWN ? new GrapeException(ErrorCode.OUTCOME_UNKNOWN, "lost") : null;
+        List<Part> parts = List.of(
+                new Part(1, new BitSet(), List.of(), Status.REJECTED, rejection),
+                new Part(2, new BitSet(), List.of(), other, otherError));
+        var applied = new WriteResult(other == Status.APPLIED ? 22 : 0, 0, 0, false, List.of());
+        return ApiException.of(new UpdateException(rejection, parts, applied));
     }
 }
