@@ -160,7 +160,7 @@
             <validValue name="NOT_LEADER" description="The node is not the group's leader">1</validValue>
             <validValue name="NOT_OWNER" description="Another group owns the shard in a newer shard table">2</validValue>
             <validValue name="MIGRATING" description="The shard is sealed for migration">3</validValue>
-            <validValue name="BACK_PRESSURE" description="The node has too much work in flight">4</validValue>
+            <validValue name="BACK_PRESSURE" description="The node cannot take the request yet; the message names the cause">4</validValue>
             <validValue name="NODE_STOPPING" description="The node is shutting down">5</validValue>
             <validValue name="POSITION_NOT_REACHED" description="The replica did not apply the requested position in time">6</validValue>
             <validValue name="LEADERSHIP_LOST" description="Leadership was lost before the commit; the outcome is unknown">7</validValue>

@@ -1,5 +1,6 @@
 package io.grape.cluster;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.store.request.ResponseSender;
@@ -70,8 +71,21 @@ public final class PendingAdminRequests<S> {
             boolean mayBeLost = !isLeader || nowNs - request.proposedNs() > TIMEOUT_NS;
             if (mayBeLost) {
                 Requester requester = request.requester();
-                ErrorCode code = isLeader ? ErrorCode.BACK_PRESSURE : ErrorCode.NOT_LEADER;
-                requester.replies().rejected(requester.sessionId(), requester.correlationId(), code);
+                if (isLeader) {
+                    String text = BackPressure.CLUSTER_CHANGE.message();
+                    requester
+                            .replies()
+                            .rejected(
+                                    requester.sessionId(),
+                                    requester.correlationId(),
+                                    ErrorCode.BACK_PRESSURE,
+                                    -1,
+                                    text);
+                } else {
+                    requester
+                            .replies()
+                            .rejected(requester.sessionId(), requester.correlationId(), ErrorCode.NOT_LEADER);
+                }
             }
             return mayBeLost;
         });

@@ -1,5 +1,6 @@
 package io.grape.server;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -55,12 +56,12 @@ public final class RequestReplies implements RequestSink {
             case TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
             default -> ErrorCode.BACK_PRESSURE;
         };
-        replies.rejected(
-                sessionId,
-                correlationId,
-                code,
-                leaderNodeId,
-                reason == STORAGE_FULL ? journalFull.get() : ErrorMessages.text(code));
+        String text = switch (reason) {
+            case STORAGE_FULL -> journalFull.get();
+            case LEADER_CHANGING -> BackPressure.NEW_LEADER.message();
+            default -> ErrorMessages.text(code);
+        };
+        replies.rejected(sessionId, correlationId, code, leaderNodeId, text);
     }
 
     @Override

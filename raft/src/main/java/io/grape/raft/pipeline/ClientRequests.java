@@ -71,6 +71,9 @@ final class ClientRequests {
         if (rejection == RaftGroup.NOT_LEADER) {
             return RequestSink.NOT_LEADER;
         }
+        if (rejection == RaftGroup.NOT_READY) {
+            return RequestSink.LEADER_CHANGING;
+        }
         return rejection == RaftGroup.TOO_LARGE ? RequestSink.TOO_LARGE : RequestSink.BACK_PRESSURE;
     }
 

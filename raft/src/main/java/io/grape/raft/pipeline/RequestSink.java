@@ -19,6 +19,9 @@ public interface RequestSink {
     /** The command exceeds the maximum entry size. */
     int TOO_LARGE = 5;
 
+    /** The leader is taking over the group or handing it on. */
+    int LEADER_CHANGING = 6;
+
     /**
      * Called when a request is rejected. The request has no effect.
      *

@@ -4,6 +4,7 @@ import io.grape.cluster.MemberConfig;
 import io.grape.cluster.PendingAdminRequests;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -116,7 +117,12 @@ public final class JoinRequestHandler {
         Optional<MemberConfig> joined = memberAt(endpoint);
         if (joined.isEmpty()) {
             // A concurrent request took the id, so the client must try again.
-            replies.rejected(requester.sessionId(), requester.correlationId(), ErrorCode.BACK_PRESSURE);
+            replies.rejected(
+                    requester.sessionId(),
+                    requester.correlationId(),
+                    ErrorCode.BACK_PRESSURE,
+                    -1,
+                    BackPressure.CLUSTER_CHANGE.message());
             return;
         }
         // The node replays the metadata log from the initial table, so it needs the id of every initial member.

@@ -218,6 +218,10 @@ class InPlaceMigrationTest extends MigrationDriverTest {
             assertThat(i).as("commits").isLessThan(5 * COMMITS);
             request.tryWrap(probe.buffer(), 0, probe.length());
             wait = validator.validate(request, machines.get(1)) == ErrorCode.BACK_PRESSURE ? wait + 1 : 0;
+            if (wait > 0) {
+                assertThat(request.rejectionMessage(ErrorCode.BACK_PRESSURE, ""))
+                        .contains("shard migration");
+            }
             longestWait = Math.max(longestWait, wait);
             if (wait == 0) {
                 // The size of four chunks.

@@ -8,6 +8,9 @@ import java.util.function.Supplier;
 
 /** Limits the total time of several blocking calls of the client by interrupting the calling thread. */
 public final class TimeLimit {
+    /** Lets the client's own timeout come first, because its message gives the last rejection. */
+    private static final long GRACE_MS = 200;
+
     private final Thread caller = Thread.currentThread();
     private boolean isFinished;
 
@@ -21,8 +24,8 @@ public final class TimeLimit {
      */
     public static <T> T call(Duration limit, boolean mayWrite, Supplier<T> operation) {
         TimeLimit watch = new TimeLimit();
-        CompletableFuture<Boolean> expired =
-                new CompletableFuture<Boolean>().completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Boolean> expired = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, limit.toMillis() + GRACE_MS, TimeUnit.MILLISECONDS);
         var _ = expired.thenRun(watch::interrupt);
         try {
             return operation.get();

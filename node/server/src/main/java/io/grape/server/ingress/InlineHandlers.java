@@ -2,6 +2,7 @@ package io.grape.server.ingress;
 
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.cluster.rebalance.RebalanceRequestHandler;
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
@@ -65,6 +66,8 @@ final class InlineHandlers {
             ErrorCode result = moves.request(move.shard(), move.destination(), code -> {
                 if (code == ErrorCode.OK) {
                     replies.written(sessionId, correlationId, 0, 1, false);
+                } else if (code == ErrorCode.BACK_PRESSURE) {
+                    replies.rejected(sessionId, correlationId, code, -1, BackPressure.CLUSTER_CHANGE.message());
                 } else if (isAbort && code == ErrorCode.INVALID_CONFIGURATION) {
                     String text = "shard " + shard
                             + " has no uncommitted migration to abort; to undo a committed one, move the shard back";

@@ -1,5 +1,6 @@
 package io.grape.server.ingress;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangePinDecoder;
 import io.grape.codecs.sbe.ErrorCode;
@@ -35,7 +36,10 @@ final class PinHandler implements InlineHandler {
         }
         WriteHold hold = group.state().writeHold();
         boolean isHold = change.action() == PinAction.HOLD;
-        if ((isHold && !hold.mayBegin(nowNs.getAsLong())) || !proposals.offer(request, group)) {
+        if (isHold && !hold.mayBegin(nowNs.getAsLong())) {
+            return BackPressure.BACKUP.reject(request);
+        }
+        if (!proposals.offer(request, group)) {
             return ErrorCode.BACK_PRESSURE;
         }
         if (isHold) {

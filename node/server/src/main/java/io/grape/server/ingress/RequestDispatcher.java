@@ -5,6 +5,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.NodeRegistry;
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.cluster.rebalance.RebalanceRequestHandler;
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.HandlerRegistry;
@@ -330,7 +331,10 @@ final class RequestDispatcher {
                 if (accessesData) {
                     reads.setRelease(reads.getPlain() + 1);
                 }
-                yield inlineHandlers.get(operation).execute(request, group);
+                ErrorCode result = inlineHandlers.get(operation).execute(request, group);
+                yield result == ErrorCode.BACK_PRESSURE && operation.routing() == Operation.Routing.METADATA
+                        ? BackPressure.CLUSTER_CHANGE.reject(request)
+                        : result;
             }
         };
     }
@@ -343,7 +347,7 @@ final class RequestDispatcher {
             }
             // Validation reads local state, so a new leader must first apply the entries of earlier terms.
             if (group.appliedIndex().getAsLong() < group.status().readyIndex()) {
-                return ErrorCode.BACK_PRESSURE;
+                return BackPressure.NEW_LEADER.reject(request);
             }
         }
         ErrorCode code = CollectionAuthorizer.authorize(replies.principal(request.sessionId()), request, group);
@@ -372,17 +376,19 @@ final class RequestDispatcher {
                 return request.reject(ErrorCode.UNSUPPORTED_VERSION, text + "upgrade or remove nodes " + older);
             }
         }
-        return request.reject(ErrorCode.BACK_PRESSURE, text + "retry once every member has started");
+        return request.reject(
+                ErrorCode.BACK_PRESSURE,
+                BackPressure.CLUSTER_CHANGE.message(text + "retry once every member has started"));
     }
 
     @HotPath
     private ErrorCode proposeWrite(HostedGroup group) {
         if (group.state().writeHold().isActive()) {
-            return request.reject(ErrorCode.BACK_PRESSURE, "a backup is pinning the group's state; retry shortly");
+            return BackPressure.BACKUP.reject(request);
         }
         ErrorCode code = writeValidator.validate(request, group.state());
         if (code == ErrorCode.UNKNOWN_COLLECTION && groups.isCollectionPropagating(group, request.collectionId())) {
-            return ErrorCode.BACK_PRESSURE;
+            return BackPressure.CATALOG_CHANGE.reject(request);
         }
         if (code == ErrorCode.OK) {
             code = strictWrites.check(request, group, requestNs);
@@ -396,7 +402,11 @@ final class RequestDispatcher {
     /** A hold may have begun while the write was in the admission queue. */
     @HotPath
     private boolean offerWrite(RequestView write, HostedGroup group) {
-        return !group.state().writeHold().isActive() && offerProposal(write, group);
+        if (group.state().writeHold().isActive()) {
+            BackPressure.BACKUP.reject(write);
+            return false;
+        }
+        return offerProposal(write, group);
     }
 
     @HotPath

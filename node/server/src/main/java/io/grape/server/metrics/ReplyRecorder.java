@@ -1,9 +1,13 @@
 package io.grape.server.metrics;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.server.events.Events;
 import io.grape.store.trace.RequestTracer;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -25,6 +29,7 @@ public final class ReplyRecorder {
     private final AtomicReferenceArray<LatencyRecorder> latencies =
             new AtomicReferenceArray<>(RequestKind.ALL.size() * OUTCOMES);
     private final AtomicLongArray errorCounts = new AtomicLongArray(MAX_ERROR_CODES);
+    private final Map<BackPressure, AtomicLong> backPressure = new EnumMap<>(BackPressure.class);
     private final AtomicLong replies = new AtomicLong();
     private final AtomicLong replyBytes = new AtomicLong();
     private volatile long dropped;
@@ -32,6 +37,9 @@ public final class ReplyRecorder {
     ReplyRecorder(RequestStartTimes startTimes, NanoClock clock) {
         this.startTimes = startTimes;
         this.clock = clock;
+        for (BackPressure cause : BackPressure.values()) {
+            backPressure.put(cause, new AtomicLong());
+        }
     }
 
     /** Records a successful response. */
@@ -46,6 +54,15 @@ public final class ReplyRecorder {
         int index = code.value() & (MAX_ERROR_CODES - 1);
         errorCounts.setRelease(index, errorCounts.getPlain(index) + 1);
         recordLatency(sessionId, correlationId, 1);
+    }
+
+    /** Records the cause of a {@code BACK_PRESSURE} response. */
+    public void backPressured(BackPressure cause) {
+        counter(cause).incrementAndGet();
+    }
+
+    AtomicLong counter(BackPressure cause) {
+        return Objects.requireNonNull(backPressure.get(cause));
     }
 
     /** Records that the client's stream accepted a reply. */

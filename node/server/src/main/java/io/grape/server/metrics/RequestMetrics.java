@@ -1,11 +1,13 @@
 package io.grape.server.metrics;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
@@ -85,6 +87,12 @@ public final class RequestMetrics {
                 if (errors > 0) {
                     sink.put(code.name(), (double) errors);
                 }
+            }
+        });
+        registrar.labelledCounter("grape_back_pressure_total", "BACK_PRESSURE responses by cause.", "cause", sink -> {
+            for (BackPressure cause : BackPressure.values()) {
+                long responses = sum(recorder -> recorder.counter(cause).get());
+                sink.put(cause.name().toLowerCase(Locale.ROOT), (double) responses);
             }
         });
         registrar.latencyHistogram(

@@ -1,5 +1,6 @@
 package io.grape.server.security;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestField;
@@ -62,7 +63,7 @@ public final class CollectionAuthorizer {
             // Ids are not reused, so the handler can report a dropped one. A later id could exist by the time it runs.
             return ShardHash.serialNumber(request.collectionId()) < catalog.nextCollectionId()
                     ? ErrorCode.OK
-                    : ErrorCode.BACK_PRESSURE;
+                    : BackPressure.CATALOG_CHANGE.reject(request);
         }
         return principal.mayAccess(collection.name()) ? ErrorCode.OK : deny(principal, request);
     }

@@ -1,5 +1,6 @@
 package io.grape.server.session;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
@@ -23,7 +24,7 @@ public final class ErrorMessages {
             case NOT_OWNER ->
                 "the group does not own all requested points; refresh the shard table and retry on the owner";
             case MIGRATING -> "the shard is migrating to another group; retry after retryAfterMs";
-            case BACK_PRESSURE -> "the node has too many requests in flight; retry after retryAfterMs";
+            case BACK_PRESSURE -> BackPressure.OVERLOAD.message();
             case QUARANTINED -> "this replica has found corruption; retry on another node";
             case DATA_CORRUPT -> "stored data is corrupt; ask the cluster administrator to run grape status";
             case NODE_STOPPING -> "the node is shutting down; retry on another node";

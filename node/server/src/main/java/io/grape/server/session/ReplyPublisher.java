@@ -1,5 +1,6 @@
 package io.grape.server.session;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Principal;
@@ -208,6 +209,9 @@ public final class ReplyPublisher implements ResponseSender {
             return;
         }
         recorder.rejected(sessionId, correlationId, code);
+        if (code == ErrorCode.BACK_PRESSURE) {
+            recorder.backPressured(BackPressure.of(text));
+        }
         session.audit().onReply(correlationId, code, text);
         // The details of corruption can describe other collections and the host.
         boolean hidesDetails = (code == ErrorCode.QUARANTINED || code == ErrorCode.DATA_CORRUPT)
@@ -236,7 +240,7 @@ public final class ReplyPublisher implements ResponseSender {
         long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         SendOutcome outcome = offerResult(sessionId, message, length);
         if (outcome == SendOutcome.BACK_PRESSURED) {
-            rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE);
+            rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE, -1, BackPressure.SLOW_CLIENT.message());
         } else if (outcome == SendOutcome.TOO_LONG) {
             // A retry would fail in the same way, so report an error instead of dropping the reply.
             rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, responseTooLarge(length));

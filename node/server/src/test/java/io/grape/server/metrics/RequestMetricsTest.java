@@ -2,6 +2,7 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
@@ -18,6 +19,17 @@ class RequestMetricsTest {
 
     RequestMetricsTest() {
         metrics.register(new MetricRegistrar(registry));
+    }
+
+    @Test
+    void backPressureIsCountedUnderTheCauseInItsMessage() {
+        for (BackPressure cause : BackPressure.values()) {
+            metrics.newRecorder().backPressured(BackPressure.of(cause.message()));
+            metrics.newRecorder().backPressured(BackPressure.of(cause.message("details")));
+        }
+        assertThat(BackPressure.values())
+                .allSatisfy(cause -> assertThat(Scrape.text(registry))
+                        .containsIgnoringCase("grape_back_pressure_total{cause=\"" + cause + "\"} 2"));
     }
 
     @Test

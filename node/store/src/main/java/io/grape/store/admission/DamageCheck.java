@@ -1,5 +1,6 @@
 package io.grape.store.admission;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
@@ -79,7 +80,7 @@ final class DamageCheck {
             return ex;
         }
         // The retry finds the new store, or learns that the collection is dropped or the replica quarantined.
-        return new GrapeException(ErrorCode.BACK_PRESSURE, "the collection's store is unavailable; retry", ex);
+        return new GrapeException(ErrorCode.BACK_PRESSURE, BackPressure.REPLICA_BUSY.message(), ex);
     }
 
     /** Makes the store find damage that nothing has read yet. */

@@ -1,5 +1,6 @@
 package io.grape.store.admission;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
@@ -130,7 +131,10 @@ public final class StrictWrites {
             // of the update would spend the new tokens on that part again.
             boolean isLaterPart = request.has(RequestField.NAME_HASH) && request.nameHash() == RequestView.ANY_NAME;
             if (isLaterPart && RateLimiter.retryAfterSeconds(limited).isPresent()) {
-                throw new GrapeException(ErrorCode.BACK_PRESSURE, String.valueOf(limited.getMessage()), limited);
+                throw new GrapeException(
+                        ErrorCode.BACK_PRESSURE,
+                        BackPressure.RATE_LIMIT.message(String.valueOf(limited.getMessage())),
+                        limited);
             }
             throw limited;
         }

@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -46,7 +47,7 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
         }
         // The rows are not decoded before the log, so they are assumed to reach every shard.
         if (!state.shards().throttled().isEmpty()) {
-            return ErrorCode.BACK_PRESSURE;
+            return BackPressure.MIGRATION.reject(request);
         }
         // The writes in flight are assumed to have rows of the same size.
         return StorageAdmission.check(request, state, limits, collection, Math.max(1, request.length() / count));

@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -18,7 +19,7 @@ final class Ownership {
     @HotPath
     static ErrorCode checkBeforeAppend(RequestView request, OwnedShards group) {
         if (!group.throttled().isEmpty() && isThrottled(request, group)) {
-            return ErrorCode.BACK_PRESSURE;
+            return BackPressure.MIGRATION.reject(request);
         }
         ErrorCode code = request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
         // As for an Update, the client's next attempt has a new sequence number, so the log must record this outcome.

@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -46,7 +47,7 @@ public final class StorageAdmission {
             return ErrorCode.OK;
         }
         return fitsDisk(collection, bytes, pointBytes)
-                ? ErrorCode.BACK_PRESSURE
+                ? BackPressure.DISK_SPACE.reject(request)
                 : request.reject(ErrorCode.STORAGE_FULL, describeDisk(collection, bytes, pointBytes));
     }
 

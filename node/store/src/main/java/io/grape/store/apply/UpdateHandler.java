@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -43,7 +44,7 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         }
         BitSet shards = readShards(request);
         if (state.shards().throttled().containsAny(shards)) {
-            return ErrorCode.BACK_PRESSURE;
+            return BackPressure.MIGRATION.reject(request);
         }
         ErrorCode code = Ownership.check(request, shards, state.shards());
         // After NOT_OWNER the client sends the operations with a new sequence number. That outcome must therefore be
@@ -59,7 +60,7 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
             return space;
         }
         if (points > 0 && collection.store().shouldThrottle(points)) {
-            return ErrorCode.BACK_PRESSURE;
+            return BackPressure.INDEXING.reject(request);
         }
         StorageAllowance allowance =
                 StorageAllowance.measure(state, collection, request.length(), limits.maxInFlightBytes());

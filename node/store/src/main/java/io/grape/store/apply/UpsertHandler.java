@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -58,7 +59,7 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
         }
         // Back-pressure is checked last, because points that pass it are counted as written.
         return code == ErrorCode.OK && !upsert.isBulk() && collection.store().shouldThrottle(upsert.count())
-                ? ErrorCode.BACK_PRESSURE
+                ? BackPressure.INDEXING.reject(request)
                 : code;
     }
 

@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -37,7 +38,7 @@ final class CompactHandler implements ReadHandler {
     private ErrorCode poll(
             RequestView request, HostedGroup group, long requestId, long afterIndex, boolean rebuildsGraphs) {
         if (group.appliedIndex().getAsLong() < afterIndex) {
-            return ErrorCode.BACK_PRESSURE;
+            return BackPressure.REPLICA_BUSY.reject(request);
         }
         Collection collection = group.state().stores().collections().byId(request.collectionId());
         if (collection == null) {

@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -49,7 +50,7 @@ public record QueryContext(
     @HotPath
     ErrorCode missingCollectionError(RequestView request, HostedGroup group) {
         return groups.isCollectionPropagating(group, request.collectionId())
-                ? ErrorCode.BACK_PRESSURE
+                ? BackPressure.CATALOG_CHANGE.reject(request)
                 : Rejections.unknownCollection(request);
     }
 }

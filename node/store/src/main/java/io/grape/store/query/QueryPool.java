@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.LoadShedder;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
@@ -388,7 +389,7 @@ public final class QueryPool implements Agent {
         if (read.isCancelled || !isSessionOpen.test(read.request.sessionId())) {
             counters.cancelled.incrementAndGet();
             // Retryable, because the client may have sent the read to this node again since it cancelled.
-            return read.request.reject(ErrorCode.BACK_PRESSURE, "the client cancelled the read; send it again");
+            return BackPressure.CANCELLED.reject(read.request);
         }
         return ErrorCode.OK;
     }

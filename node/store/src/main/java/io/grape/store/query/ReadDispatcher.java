@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -60,7 +61,7 @@ final class ReadDispatcher implements ReadExecutor {
             }
             // The collection was dropped, or its store was replaced, after the handler looked it up.
             boolean exists = group.state().stores().collections().byId(request.collectionId()) != null;
-            return exists ? ErrorCode.BACK_PRESSURE : Rejections.unknownCollection(request);
+            return exists ? BackPressure.REPLICA_BUSY.reject(request) : Rejections.unknownCollection(request);
         } finally {
             if (handler.isSearch()) {
                 counters.endedSearches.incrementAndGet();

@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -40,7 +41,7 @@ final class StatusHandler implements ReadHandler {
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         if (!takeSample(group)) {
-            return ErrorCode.BACK_PRESSURE;
+            return BackPressure.REPLICA_BUSY.reject(request);
         }
         GroupStatus status = group.status();
         NodeIdentity identity = context.identity();

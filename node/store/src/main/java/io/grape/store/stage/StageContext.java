@@ -1,5 +1,6 @@
 package io.grape.store.stage;
 
+import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
@@ -90,7 +91,8 @@ public record StageContext(
         }
         throw new GrapeException(
                 ErrorCode.BACK_PRESSURE,
-                "vector " + Checks.quote(vector.name()) + " is being added or dropped; retry the request");
+                BackPressure.CATALOG_CHANGE.message(
+                        "vector " + Checks.quote(vector.name()) + " is being added or dropped; retry the request"));
     }
 
     void requireIndex(String operation, PayloadPath path, IndexType... types) {

@@ -370,6 +370,7 @@ class IndexingBackpressureTest {
             WriteValidator validator = new WriteValidator(NodeLimits.defaults(), 0, DiskSpaceMonitor.UNLIMITED);
             assertThat(validator.validate(request, machine)).isEqualTo(ErrorCode.OK);
             assertThat(validator.validate(request, machine)).isEqualTo(ErrorCode.BACK_PRESSURE);
+            assertThat(request.rejectionMessage(ErrorCode.BACK_PRESSURE, "")).contains("indexing backlog");
             new UpsertEncoder()
                     .wrap(upsert.buffer(), MessageHeaderEncoder.ENCODED_LENGTH)
                     .isBulk(BooleanType.TRUE);
