@@ -219,7 +219,7 @@ final class ServeCommand extends BaseCommand implements Callable<Integer> {
     private NodeConfig config() {
         if (configFile == null) {
             return NodeConfigFile.single(
-                    dataDirectory == null ? Path.of("grape-data") : dataDirectory,
+                    dataDirectory,
                     Objects.requireNonNullElse(advertisedHost(), "localhost") + ":"
                             + (port == null ? NodeConfig.DEFAULT_PORT : port),
                     overrides());

@@ -98,11 +98,15 @@ public final class NodeConfigFile {
     /**
      * Returns the configuration of a single-node cluster, or of the cluster that the directory has joined.
      *
+     * @param dataDirectory the directory, or null for {@code grape-data}
      * @param endpoint the single node's UDP {@code host:port}
      */
-    public static NodeConfig single(Path dataDirectory, String endpoint, Map<String, String> environment) {
+    public static NodeConfig single(@Nullable Path dataDirectory, String endpoint, Map<String, String> environment) {
         Map<String, Map<String, @Nullable Object>> sections = new HashMap<>();
-        sections.put("data", new HashMap<>(Map.of("directory", dataDirectory.toString())));
+        if (dataDirectory == null && !environment.containsKey("GRAPE_DATA_DIRECTORY")) {
+            QdrantVariables.checkDefaultDirectory(environment);
+        }
+        sections.put("data", new HashMap<>(Map.of("directory", Objects.toString(dataDirectory, "grape-data"))));
 
         applyEnvironment(sections, environment);
         return new NodeConfigFile(sections, Path.of(""), environment).build(endpoint);
@@ -192,6 +196,9 @@ public final class NodeConfigFile {
     }
 
     private NodeConfig build(String defaultEndpoint) {
+        if (value("data", "directory") == null) {
+            QdrantVariables.checkDefaultDirectory(variables);
+        }
         String directory = dataDirectory();
         if (JoinedConfig.exists(resolve("data.directory", directory))) {
             // The default directory depends on the node id, which is about to change.
@@ -202,6 +209,7 @@ public final class NodeConfigFile {
         }
         NodeConfig config = read(defaultEndpoint);
         OperationSettings operation = config.operation();
+        QdrantVariables.checkTls(operation, variables);
         requireEffect(config, "cluster.initial-groups", config.groups().isOnePerNode(), "cluster.groups is not 0");
         requireEffect(config, "http.", operation.http().enabled(), "http.enabled is false");
         requireEffect(config, "http.plain-text", operation.security().tls() != null, "tls.certificate is not set");

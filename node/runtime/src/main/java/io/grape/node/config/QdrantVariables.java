@@ -17,6 +17,10 @@ public final class QdrantVariables {
     static final String GRPC_PORT = "QDRANT__SERVICE__GRPC_PORT";
 
     private static final String PREFIX = "QDRANT__";
+    private static final String SERVICE_TLS = "QDRANT__SERVICE__ENABLE_TLS";
+    private static final String PEER_TLS = "QDRANT__CLUSTER__P2P__ENABLE_TLS";
+    private static final String STORAGE_PATH = "QDRANT__STORAGE__STORAGE_PATH";
+    private static final String SNAPSHOTS_PATH = "QDRANT__STORAGE__SNAPSHOTS_PATH";
 
     private QdrantVariables() {}
 
@@ -31,6 +35,38 @@ public final class QdrantVariables {
             throw NodeConfig.invalid(variable + ": '" + value + "' is not a port between 0 and 65535");
         }
         return Integer.parseInt(digits);
+    }
+
+    /** Rejects a configuration that would send plain text where a variable asks for TLS. */
+    static void checkTls(OperationSettings settings, Map<String, String> environment) {
+        environment.forEach((name, value) -> {
+            boolean isService = name.equalsIgnoreCase(SERVICE_TLS);
+            if (!(isService || name.equalsIgnoreCase(PEER_TLS)) || isOff(value)) {
+                return;
+            }
+            if (settings.security().tls() == null) {
+                throw NodeConfig.invalid(name + " asks for TLS, but none is configured;"
+                        + " set tls.certificate, tls.key and tls.ca, or unset the variable");
+            }
+            if (isService && settings.http().plainText()) {
+                throw NodeConfig.invalid(name + " asks for TLS, but http.plain-text is true; remove one of them");
+            }
+        });
+    }
+
+    private static boolean isOff(String value) {
+        return value.strip().matches("(?i)(false|no|off|0)?");
+    }
+
+    /** Rejects the default data directory if a variable says that the persistent volume is elsewhere. */
+    static void checkDefaultDirectory(Map<String, String> environment) {
+        environment.forEach((name, value) -> {
+            if ((name.equalsIgnoreCase(STORAGE_PATH) || name.equalsIgnoreCase(SNAPSHOTS_PATH)) && !value.isBlank()) {
+                throw NodeConfig.invalid(
+                        name + " is set, but Grape would store its data elsewhere;"
+                                + " choose a directory with --data, data.directory or GRAPE_DATA_DIRECTORY, or unset the variable");
+            }
+        });
     }
 
     /** Returns a warning for each variable that has no effect on a configuration. No warning contains a value. */
@@ -63,9 +99,8 @@ public final class QdrantVariables {
                         : "http.grpc-port and http.enabled take precedence";
             case "QDRANT__SERVICE__HOST" -> "set http.host";
             case "QDRANT__SERVICE__ENABLE_CORS" -> "set http.allowed-origins";
-            case "QDRANT__SERVICE__ENABLE_TLS" ->
-                "traffic is plain text unless tls.certificate, tls.key and tls.ca are set";
-            case "QDRANT__STORAGE__STORAGE_PATH", "QDRANT__STORAGE__SNAPSHOTS_PATH" -> "set data.directory";
+            case SERVICE_TLS, PEER_TLS -> isOff(value) ? "tls.certificate, tls.key and tls.ca enable TLS" : null;
+            case STORAGE_PATH, SNAPSHOTS_PATH -> "data.directory takes precedence";
             default -> "'grape serve --print-config' lists Grape's settings";
         };
     }

@@ -71,4 +71,29 @@ class QdrantVariablesTest {
         environment.put(QdrantVariables.HTTP_PORT, "65536");
         assertThatThrownBy(() -> parse("{}")).hasMessageContaining(QdrantVariables.HTTP_PORT);
     }
+
+    @Test
+    void requestForTlsIsNeverAnsweredWithPlainText() {
+        String tls = "tls: {certificate: node.pem, key: node.key, ca: ca.pem}\n";
+        for (String value : List.of("true", "True", "1")) {
+            environment.put("QDRANT__SERVICE__ENABLE_TLS", value);
+            assertThatThrownBy(() -> parse("{}")).hasMessageContainingAll("ENABLE_TLS", "tls.certificate");
+            assertThatThrownBy(() -> parse(tls + "http: {plain-text: true}")).hasMessageContaining("ENABLE_TLS");
+            assertThat(QdrantVariables.warnings(parse(tls), environment)).isEmpty();
+        }
+        environment.put("QDRANT__SERVICE__ENABLE_TLS", "false");
+        assertThat(parse("{}").operation().security().tls()).isNull();
+    }
+
+    @Test
+    void storagePathNeedsAnExplicitDataDirectory() {
+        environment.put("QDRANT__STORAGE__STORAGE_PATH", "/qdrant/storage");
+        assertThatThrownBy(() -> parse("{}")).hasMessageContainingAll("STORAGE_PATH", "--data");
+        assertThatThrownBy(() -> NodeConfigFile.single(null, "localhost:1", environment))
+                .hasMessageContaining("STORAGE_PATH");
+        assertThat(parse("data: {directory: chosen}").dataDirectory()).hasFileName("chosen");
+        environment.put("GRAPE_DATA_DIRECTORY", "chosen");
+        assertThat(NodeConfigFile.single(null, "localhost:1", environment).dataDirectory())
+                .hasFileName("chosen");
+    }
 }
