@@ -1059,6 +1059,21 @@
         <data name="name" id="8" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
     </sbe:message>
 
+    <sbe:message name="PublishCollection" id="455" description="Gives a collection a name and aliases in one step, optionally in place of another">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="mayReplace" id="9" type="BooleanType" description="Whether to drop the collection that has the name, inherit its aliases, and take the listed aliases from other collections"/>
+        <group name="aliases" id="10" dimensionType="groupSizeEncoding" description="Aliases to add">
+            <data name="alias" id="11" type="varStringEncoding" description="Alias of 1 to 255 characters"/>
+        </group>
+        <data name="name" id="8" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
+    </sbe:message>
+
     <sbe:message name="AlterCollection" id="220" description="Changes the schema of a collection in one step">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
@@ -1182,7 +1197,7 @@
             <field name="index" id="7" type="int64" description="Log index"/>
             <field name="length" id="8" type="int32" description="Frame length in bytes"/>
         </group>
-        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert and NamedUpsert (with the assigned version in expectedVersion), Delete, NamedDelete, Update, CreateCollection, DropCollection, RenameCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
+        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert and NamedUpsert (with the assigned version in expectedVersion), Delete, NamedDelete, Update, CreateCollection, DropCollection, RenameCollection, PublishCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
     </sbe:message>
 
     <!-- Replica placement -->

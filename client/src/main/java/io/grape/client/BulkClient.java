@@ -3,10 +3,13 @@ package io.grape.client;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
+import io.grape.client.internal.call.CatalogClient;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.Operation;
+import io.grape.codecs.PublishRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -66,5 +69,17 @@ public final class BulkClient {
     /** Returns the API with which backups read and write the stored form of a collection's points. */
     public RowTransfer rows(CollectionInfo collection) {
         return new RowTransfer(router, collection);
+    }
+
+    /**
+     * Gives a loaded collection its final name and aliases in one step. Requests by name reach either the previous
+     * collection or this one. Idempotent.
+     *
+     * @param mayReplace whether to drop a collection that has the name and inherit its aliases, and to take
+     *     {@code aliases} from other collections
+     * @throws io.grape.codecs.GrapeException with {@code COLLECTION_EXISTS} if a name is in use and cannot be replaced
+     */
+    public CollectionInfo publish(CollectionInfo collection, String name, List<String> aliases, boolean mayReplace) {
+        return new CatalogClient(router).publish(collection, new PublishRequest(name, aliases, mayReplace));
     }
 }

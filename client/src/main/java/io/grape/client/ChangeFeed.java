@@ -9,6 +9,7 @@ import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.routing.Splitter;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
@@ -21,6 +22,7 @@ import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NamedDeleteDecoder;
 import io.grape.codecs.sbe.NamedUpsertDecoder;
+import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
@@ -206,6 +208,11 @@ public final class ChangeFeed {
                 RenameCollectionDecoder rename =
                         new RenameCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.RENAMED, rename.collectionId(), rename.name(), List.of());
+            }
+            case PublishCollectionDecoder.TEMPLATE_ID -> {
+                var publish = new PublishCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                String name = PublishRequest.of(publish).name();
+                yield new Change(position, Change.Kind.PUBLISHED, publish.collectionId(), name, List.of());
             }
             case GroupMigrationCommandDecoder.TEMPLATE_ID -> {
                 GroupMigrationCommandDecoder migration =

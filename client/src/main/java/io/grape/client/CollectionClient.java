@@ -510,7 +510,7 @@ public final class CollectionClient {
      *     change does not fit the schema; nothing is then changed
      */
     public CollectionInfo alter(List<SchemaChange> changes) {
-        return binding.remember(client.catalog().alter(binding.resolve(), changes));
+        return binding.alter(changes);
     }
 
     /**

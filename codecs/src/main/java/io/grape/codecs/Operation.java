@@ -28,6 +28,7 @@ import io.grape.codecs.sbe.NamedUpsertDecoder;
 import io.grape.codecs.sbe.PinReplyDecoder;
 import io.grape.codecs.sbe.PlacementQueryDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
+import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
@@ -223,6 +224,15 @@ public enum Operation {
     /** Renames a collection. */
     RENAME_COLLECTION(
             RenameCollectionDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE),
+
+    /** Gives a collection a name and aliases, optionally in place of another collection. */
+    PUBLISH_COLLECTION(
+            PublishCollectionDecoder.TEMPLATE_ID,
             WriteReplyDecoder.TEMPLATE_ID,
             Kind.WRITE,
             Role.ADMIN,

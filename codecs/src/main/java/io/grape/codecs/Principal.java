@@ -23,9 +23,6 @@ public record Principal(String name, Role role, List<String> collections) {
     /** With a collection's name appended, names the copy that a scoped key loads to recover it. */
     public static final String SCOPED_STAGING_PREFIX = "_restoring-@";
 
-    /** With a collection's name appended, names its previous contents at the end of such a recovery. */
-    public static final String SCOPED_REPLACED_PREFIX = "_replaced-@";
-
     /** Copies the scope. */
     public Principal {
         collections = List.copyOf(collections);
@@ -43,14 +40,12 @@ public record Principal(String name, Role role, List<String> collections) {
     }
 
     /**
-     * Returns whether the scope includes a name. An administrator of a collection also has its two temporary names,
+     * Returns whether the scope includes a name. An administrator of a collection also has its temporary name,
      * without which a recovery would have to delete the collection before loading the new one.
      */
     @HotPath
     public boolean mayAccess(String collection) {
-        return matches("", collection)
-                || (role == Role.ADMIN
-                        && (matches(SCOPED_STAGING_PREFIX, collection) || matches(SCOPED_REPLACED_PREFIX, collection)));
+        return matches("", collection) || (role == Role.ADMIN && matches(SCOPED_STAGING_PREFIX, collection));
     }
 
     @HotPath

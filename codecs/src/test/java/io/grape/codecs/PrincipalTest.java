@@ -7,19 +7,19 @@ import org.junit.jupiter.api.Test;
 
 class PrincipalTest {
     @Test
-    void onlyAnAdministratorHasTheTwoTemporaryNamesOfACollection() {
+    void onlyAnAdministratorHasTheTemporaryNameOfACollection() {
         Principal shop = new Principal("shop", Role.ADMIN, List.of("films", "shop-*"));
-        assertThat(List.of("_restoring-@films", "_replaced-@films", "_replaced-@shop-1"))
+        assertThat(List.of("_restoring-@films", "_restoring-@shop-1"))
                 .allMatch(shop::mayAccess)
                 .noneMatch(new Principal("writer", Role.WRITE, shop.collections())::mayAccess);
         assertThat(List.of(
                         "a@films",
                         "_restoring-0a@films",
-                        "_replaced-0a-7@films",
+                        "_restoring-0a-7@films",
                         "_restoring-@films2",
                         "_restoring-@other@films",
-                        "_restoring-@_replaced-@films",
-                        "_replaced-@"))
+                        "_restoring-@_restoring-@films",
+                        "_restoring-@"))
                 .noneMatch(shop::mayAccess);
     }
 

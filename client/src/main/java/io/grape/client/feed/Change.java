@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind the type of change
  * @param collectionId id of the affected collection; -1 for migrations, aliases and for {@link Kind#CREATED}, whose log
  *     entry does not contain the id
- * @param name new name of a created or renamed collection; otherwise empty
+ * @param name new name of a created, renamed or published collection; otherwise empty
  * @param points upserted points with their versions and their vectors and payloads as sent, or deleted points with only
  *     their ids; otherwise empty
  * @param move details of a shard migration; otherwise {@code null}
@@ -45,6 +45,8 @@ public record Change(
         DROPPED,
         /** A collection was renamed. */
         RENAMED,
+        /** A restore gave a collection its name and aliases, and dropped any collection that had the name. */
+        PUBLISHED,
         /** The schema of a collection changed; look it up for the result. */
         ALTERED,
         /** Aliases changed; list them for the result. */

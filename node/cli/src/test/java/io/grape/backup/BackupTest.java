@@ -635,7 +635,7 @@ class BackupTest {
     }
 
     @Test
-    void replacedCollectionIsDroppedLastAndAnInterruptedSwitchIsCompleted() {
+    void nameAndAliasesSwitchInOneEntry() {
         fill("points", 0, 1);
         Manifest manifest = backUp();
         client.updateAliases(AliasAction.create("current", "points"));
@@ -644,20 +644,63 @@ class BackupTest {
         restorer(repository(), true).restore(manifest.collections());
         List<Change> steps = new ArrayList<>();
         ChangeFeed feed = client.changes(start);
-        Wait.until("the drop", () -> {
+        Wait.until("the switch", () -> {
             steps.addAll(feed.poll(TIMEOUT));
-            return steps.stream().anyMatch(step -> step.kind() == Change.Kind.DROPPED);
+            return steps.stream().anyMatch(step -> step.kind() == Change.Kind.PUBLISHED);
         });
-        assertThat(steps)
-                .extracting(step -> step.kind().name())
-                .containsExactly("CREATED", "RENAMED", "RENAMED", "ALIASES_CHANGED", "DROPPED");
-
-        // The state after the first rename.
-        fill("points", 1, 2).rename(steps.get(1).name());
-        assertThat(backUp().points()).isEqualTo(2);
-        restorer(repository(), true).restore(manifest.collections());
+        assertThat(steps).extracting(step -> step.kind().name()).containsExactly("CREATED", "PUBLISHED");
         assertThat(client.listCollections()).hasSize(1);
         assertThat(contents("current")).hasSize(1);
+    }
+
+    @Test
+    void publishingTakesNamesOnlyOnRequestAndOnlyOfTheSameKind() {
+        fill("points", 0, 1);
+        fill("other", 0, 1);
+        CollectionInfo loaded = fill("loaded", 0, 2).collection();
+        client.updateAliases(
+                AliasAction.create("inherited", "points"),
+                AliasAction.create("moved", "other"),
+                AliasAction.create("kept", "other"));
+        List<Runnable> conflicts = List.of(
+                () -> client.bulk().publish(loaded, "points", List.of(), false),
+                () -> client.bulk().publish(loaded, "free", List.of("moved"), false),
+                () -> client.bulk().publish(loaded, "kept", List.of(), true),
+                () -> client.bulk().publish(loaded, "points", List.of("other"), true));
+        assertThat(conflicts)
+                .allSatisfy(conflict -> assertThatThrownBy(conflict::run).hasMessageContaining("already exists"));
+
+        for (boolean mayReplace : List.of(true, true, false)) {
+            client.bulk().publish(loaded, "points", List.of("moved"), mayReplace);
+            assertThat(client.listCollections())
+                    .map(info -> info.definition().names())
+                    .containsExactly(List.of("other", "kept"), List.of("points", "inherited", "moved"));
+        }
+        assertThat(contents("inherited")).hasSize(2);
+    }
+
+    @Test
+    @Tag("extended")
+    void readersFindEveryPointThroughoutRestores() {
+        fill("points", 0, 20);
+        client.updateAliases(AliasAction.create("current", "points"));
+        Manifest manifest = backUp();
+        CompletableFuture<Void> restores = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 15; i++) {
+                restorer(repository(), true).restore(manifest.collections());
+            }
+        });
+        try {
+            while (!restores.isDone()) {
+                client.on("current").setExpiry("until");
+                assertThat(client.collection("points").points()).isEqualTo(20);
+                assertThat(client.on("current").count().points()).isEqualTo(20);
+                assertThat(client.createCollection("points", 16, Metric.DOT).points())
+                        .isEqualTo(20);
+            }
+        } finally {
+            restores.join();
+        }
     }
 
     @Test

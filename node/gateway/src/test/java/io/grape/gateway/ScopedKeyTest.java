@@ -147,7 +147,10 @@ class ScopedKeyTest {
                 () -> tenant.updateAliases(AliasAction.rename("mine-outward", "mine-now")),
                 () -> tenant.createCollection("mine-outward", 1, Metric.DOT),
                 () -> tenant.createCollection("_restoring-1@mine", 1, Metric.DOT),
-                () -> tenant.createCollection("_replaced-@theirs", 1, Metric.DOT),
+                () -> tenant.createCollection("_restoring-@theirs", 1, Metric.DOT),
+                () -> tenant.bulk().publish(theirs, "mine", List.of(), true),
+                () -> tenant.bulk().publish(tenant.collection("mine"), "theirs", List.of(), true),
+                () -> tenant.bulk().publish(tenant.collection("mine"), "mine", List.of("mine-outward"), true),
                 () -> tenant.admin().drain(0),
                 tenant::status);
         assertThat(attempts)
@@ -177,14 +180,13 @@ class ScopedKeyTest {
     }
 
     @Test
-    void repeatedRecoveryCompletesAnInterruptedSwitch() {
+    void repeatedRecoveryRemovesWhatAnInterruptedOneLeft() {
         Path file = snapshot(cluster.scopedKey(), "mine");
         // The target is absent in the first round, and exists in the second.
         for (String alias : List.of("mine-first", "mine-second")) {
             tenant.createCollection("_restoring-@mine-again", 1, Metric.DOT);
-            tenant.createCollection("_replaced-@mine-again", 1, Metric.DOT);
-            tenant.updateAliases(AliasAction.create(alias, "_replaced-@mine-again"));
             assertThat(recover("mine-again", file)).isEqualTo(200);
+            tenant.updateAliases(AliasAction.create(alias, "mine-again"));
             assertThat(admin.listCollections()).noneMatch(info -> info.name().startsWith("_"));
         }
         assertThat(tenant.collection("mine-again").aliases()).containsExactlyInAnyOrder("mine-first", "mine-second");

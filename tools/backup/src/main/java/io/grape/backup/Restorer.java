@@ -1,6 +1,5 @@
 package io.grape.backup;
 
-import static io.grape.codecs.Principal.SCOPED_REPLACED_PREFIX;
 import static io.grape.codecs.Principal.SCOPED_STAGING_PREFIX;
 
 import io.grape.client.GrapeClient;
@@ -10,25 +9,21 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
-import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Restores collections into a running cluster. They are loaded under staging names and renamed once all are complete.
- * The collections that they replace are dropped last, so an interruption destroys nothing. Each step is idempotent,
- * so it is repeated if its outcome is unknown. Not thread-safe.
+ * Restores collections into a running cluster. They are loaded under staging names. Once all are complete, each takes its
+ * name and aliases in one catalog entry. Each step is idempotent, so it is repeated if its outcome is unknown. Not
+ * thread-safe.
  */
 final class Restorer {
     private static final String STAGING_PREFIX = "_restoring-";
-    private static final String REPLACED_PREFIX = "_replaced-";
 
     /** One chunk is read while another is written. More would only queue in the leaders. */
     private static final int CONCURRENT_CHUNKS = 2;
@@ -53,7 +48,7 @@ final class Restorer {
 
     /**
      * @param runner unscoped restores with different runners do not drop each other's staging collections
-     * @param isScoped whether to use the only two temporary names that a scoped key has
+     * @param isScoped whether to use the only temporary name that a scoped key has
      */
     Restorer(
             GrapeClient client,
@@ -92,9 +87,6 @@ final class Restorer {
             for (int i = 0; i < entries.size(); i++) {
                 checkCount(entries.get(i), staged.get(i));
                 restoreExpiry(entries.get(i), staged.get(i));
-                if (isScoped) {
-                    freeReplacedName(entries.get(i).definition().name());
-                }
             }
             checkNames(entries);
         } catch (RuntimeException failure) {
@@ -106,9 +98,8 @@ final class Restorer {
         } catch (GrapeException failure) {
             throw new GrapeException(
                     failure.code(),
-                    failure.getMessage()
-                            + ". Some collections may have been restored, and their previous contents renamed to "
-                            + REPLACED_PREFIX + "*; repeat the restore" + (mayOverwrite ? "" : " with --overwrite"),
+                    failure.getMessage() + ". Some collections may have been restored; repeat the restore"
+                            + (mayOverwrite ? "" : " with --overwrite"),
                     failure);
         }
     }
@@ -202,65 +193,10 @@ final class Restorer {
     }
 
     private void publish(List<Manifest.Entry> entries, List<CollectionInfo> staged) {
-        List<CollectionInfo> existing = mayOverwrite ? retries.get(client::listCollections) : List.of();
-        Set<String> restoredNames = new HashSet<>();
-        entries.forEach(entry -> restoredNames.addAll(entry.definition().names()));
-        List<CollectionInfo> replaced = new ArrayList<>();
         for (int i = 0; i < entries.size(); i++) {
-            String name = entries.get(i).definition().name();
-            String prefix = REPLACED_PREFIX + hash(name) + "-";
-            Set<String> aliases = new TreeSet<>(entries.get(i).definition().aliases());
-            for (CollectionInfo old : existing) {
-                // A collection with the prefix was renamed by an earlier restore that was interrupted.
-                boolean isLeftover = old.name().startsWith(prefix) || old.name().equals(SCOPED_REPLACED_PREFIX + name);
-                if (old.name().equals(name) || (isLeftover && !restoredNames.contains(old.name()))) {
-                    String aside = isScoped ? SCOPED_REPLACED_PREFIX + name : prefix + old.id();
-                    replaced.add(retries.get(() -> client.on(old).rename(aside)));
-                    old.aliases().stream()
-                            .filter(alias -> !restoredNames.contains(alias))
-                            .forEach(aliases::add);
-                }
-            }
-            takeName(staged.get(i), name, existing);
-            moveAliases(List.copyOf(aliases), name);
-        }
-        replaced.forEach(old -> retries.run(() -> dropIfPresent(old)));
-    }
-
-    /** Completes an interrupted switch whose old collection has the one name to which the target could move. */
-    private void freeReplacedName(String target) {
-        String name = SCOPED_REPLACED_PREFIX + target;
-        // An alias with that name must not get its collection dropped.
-        CollectionInfo leftover = retries.get(() -> client.findCollection(name))
-                .filter(found -> found.name().equals(name))
-                .orElse(null);
-        if (leftover != null && retries.get(() -> client.findCollection(target)).isPresent()) {
-            moveAliases(leftover.aliases(), target);
-            retries.run(() -> dropIfPresent(leftover));
-        }
-    }
-
-    private void moveAliases(List<String> aliases, String target) {
-        if (!aliases.isEmpty()) {
-            retries.run(() -> client.updateAliases(aliases.stream()
-                    .map(alias -> AliasAction.create(alias, target))
-                    .toList()));
-        }
-    }
-
-    /** If the restored collection cannot take the name, returns it to the collection that had it. */
-    private void takeName(CollectionInfo restored, String name, List<CollectionInfo> existing) {
-        try {
-            retries.run(() -> client.on(restored).rename(name));
-        } catch (GrapeException failure) {
-            try {
-                existing.stream()
-                        .filter(old -> old.name().equals(name))
-                        .forEach(old -> client.on(old).rename(name));
-            } catch (GrapeException alsoFailed) {
-                failure.addSuppressed(alsoFailed);
-            }
-            throw failure;
+            CollectionInfo loaded = staged.get(i);
+            CollectionDefinition target = entries.get(i).definition();
+            retries.run(() -> client.bulk().publish(loaded, target.name(), target.aliases(), mayOverwrite));
         }
     }
 }

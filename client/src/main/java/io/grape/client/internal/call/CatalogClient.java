@@ -1,11 +1,13 @@
 package io.grape.client.internal.call;
 
 import io.grape.client.collection.CollectionInfo;
+import io.grape.client.internal.gather.CollectionsGather;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.ReplyDecoder.Listing;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
@@ -31,6 +33,7 @@ import java.util.function.Supplier;
 public final class CatalogClient {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int MAX_BINDINGS = 4096;
+    private static final int MAX_FETCH_ATTEMPTS = 5;
 
     private final RequestRouter router;
     private final Map<String, CollectionBinding> bindings = new ConcurrentHashMap<>();
@@ -115,6 +118,10 @@ public final class CatalogClient {
         return commit(router.request().renameCollection(info, name), () -> get(name));
     }
 
+    public CollectionInfo publish(CollectionInfo info, PublishRequest request) {
+        return commit(router.request().publishCollection(info, request), () -> get(request.name()));
+    }
+
     public CollectionInfo alter(CollectionInfo info, List<SchemaChange> changes) {
         return commit(router.request().alterCollection(info, changes), () -> refresh(info));
     }
@@ -141,7 +148,12 @@ public final class CatalogClient {
     }
 
     private Listing fetch(String name) {
-        return router.await(router.request().listCollections(name), ReplyDecoder::collections);
+        for (int attempt = 1; ; attempt++) {
+            Listing listing = router.await(router.request().listCollections(name), ReplyDecoder::collections);
+            if (listing.minRevision() != CollectionsGather.OUTDATED || attempt == MAX_FETCH_ATTEMPTS) {
+                return listing;
+            }
+        }
     }
 
     /** Returns a listing whose revision has reached every group. */

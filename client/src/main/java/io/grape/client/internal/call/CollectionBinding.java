@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.key.ShardKey;
 import io.grape.model.schema.Names;
+import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.stage.Stage;
@@ -87,6 +88,22 @@ public final class CollectionBinding {
         return name == null ? this : new CollectionBinding(catalog, null, refreshDefinition());
     }
 
+    /** Changes the schema, and repeats the change if a restore replaces the collection meanwhile. Blocks. */
+    public CollectionInfo alter(List<SchemaChange> changes) {
+        CollectionInfo used = resolve();
+        while (true) {
+            try {
+                return remember(catalog.alter(used, changes));
+            } catch (GrapeException failure) {
+                CollectionInfo current = mayHaveMoved(failure) ? resolve() : used;
+                if (current.id() == used.id()) {
+                    throw failure;
+                }
+                used = current;
+            }
+        }
+    }
+
     public CollectionInfo remember(CollectionInfo collection) {
         cached = collection;
         return collection;
@@ -134,12 +151,15 @@ public final class CollectionBinding {
 
     private <T> T read(RequestRouter router, ReadOptions options, Function<QueryCall, T> read, long deadlineNs) {
         CollectionInfo used = cached;
-        while (true) {
+        for (boolean isFirst = true; ; isFirst = false) {
             try {
                 return read.apply(new QueryCall(router, used, nameHash, options, deadlineNs));
             } catch (GrapeException failure) {
                 if (failure.code() == ErrorCode.STRICT_MODE_VIOLATION) {
                     used = withNewSchema(used, failure);
+                } else if (isFirst && name != null && failure.code() == ErrorCode.UNKNOWN_COLLECTION) {
+                    // A restore may have replaced this collection, or another in which the read looks points up.
+                    used = refreshDefinition();
                 } else if (mayHaveMoved(failure)) {
                     used = retarget(used, failure, deadlineNs);
                 } else {

@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.model.json.CatalogCodec;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,6 +17,9 @@ import org.agrona.ExpandableArrayBuffer;
 
 /** Combines the metadata group's definitions of collections with the data groups' counts. */
 public final class CollectionsGather extends Gather {
+    /** Replaces {@code minRevision} if counts are missing, because a group has already dropped a listed collection. */
+    public static final long OUTDATED = -1;
+
     private record Counts(long points, long unindexedVectors, long unindexedPayloads) {
         Counts plus(Counts other) {
             return new Counts(
@@ -30,6 +34,9 @@ public final class CollectionsGather extends Gather {
     private final Map<Integer, Set<String>> automaticIndexes = new HashMap<>();
     private long revision;
     private long minRevision = Long.MAX_VALUE;
+
+    /** The ids of the collections in each catalog revision that a data group has reported. */
+    private final NavigableMap<Long, Set<Integer>> idsByRevision = new TreeMap<>();
 
     /** Creates a gather whose part 0 is the metadata group. */
     public CollectionsGather(ReplyHandler target, int parts) {
@@ -46,6 +53,7 @@ public final class CollectionsGather extends Gather {
         if (part == 0) {
             revision = reply.revision();
         }
+        Set<Integer> ids = idsByRevision.computeIfAbsent(reply.revision(), _ -> new TreeSet<>());
         for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
             if (part == 0) {
                 definitions.put(entry.collectionId(), entry.definition());
@@ -55,6 +63,7 @@ public final class CollectionsGather extends Gather {
                         new Counts(entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()),
                         Counts::plus);
                 entry.skipDefinition();
+                ids.add(entry.collectionId());
             }
         }
         CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes()).forEach((id, paths) -> {
@@ -68,7 +77,9 @@ public final class CollectionsGather extends Gather {
     void finish() {
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         var merged = new CollectionsReplyEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder());
-        merged.groupId(groupId).index(index).revision(revision).minRevision(minRevision);
+        boolean isCurrent = idsByRevision.tailMap(revision, false).values().stream()
+                .allMatch(ids -> ids.containsAll(definitions.keySet()));
+        merged.groupId(groupId).index(index).revision(revision).minRevision(isCurrent ? minRevision : OUTDATED);
         CollectionsReplyEncoder.CollectionsEncoder out = merged.collectionsCount(definitions.size());
         definitions.forEach((id, definition) -> {
             Counts sum = counts.getOrDefault(id, new Counts(0, 0, 0));

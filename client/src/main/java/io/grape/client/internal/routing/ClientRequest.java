@@ -9,6 +9,7 @@ import io.grape.client.collection.Position;
 import io.grape.client.session.RequestFields;
 import io.grape.client.session.RequestSlot;
 import io.grape.codecs.Operation;
+import io.grape.codecs.PublishRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
@@ -36,6 +37,7 @@ import io.grape.codecs.sbe.NamedUpsertEncoder;
 import io.grape.codecs.sbe.PinAction;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
+import io.grape.codecs.sbe.PublishCollectionEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.RebalanceOperation;
@@ -310,6 +312,14 @@ public final class ClientRequest {
         var encoder = new RenameCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.name(Objects.requireNonNull(name, "name"));
         return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    public ClientRequest publishCollection(CollectionInfo collection, PublishRequest request) {
+        var encoder = new PublishCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.mayReplace(request.mayReplace() ? BooleanType.TRUE : BooleanType.FALSE);
+        var entries = encoder.aliasesCount(request.aliases().size());
+        request.aliases().forEach(alias -> entries.next().alias(alias));
+        return finishEncoding(encoder.name(request.name()).limit()).inCollection(collection);
     }
 
     /** Encodes a request for the collection with the given name or alias, or for all if it is empty. */

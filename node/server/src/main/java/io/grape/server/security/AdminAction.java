@@ -1,6 +1,7 @@
 package io.grape.server.security;
 
 import io.grape.codecs.Operation;
+import io.grape.codecs.PublishRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Role;
@@ -13,6 +14,7 @@ import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.JoinClusterDecoder;
 import io.grape.codecs.sbe.MoveShardDecoder;
 import io.grape.codecs.sbe.PinAction;
+import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebuildCollectionDecoder;
@@ -60,6 +62,11 @@ public record AdminAction(long correlationId, Operation operation, String target
             case RENAME_COLLECTION ->
                 collection(request, catalog) + " to "
                         + request.decode(new RenameCollectionDecoder()).name();
+            case PUBLISH_COLLECTION ->
+                collection(request, catalog) + " as "
+                        + PublishRequest.of(request.decode(new PublishCollectionDecoder()))
+                                .names()
+                                .toList();
             case UPDATE_ALIASES -> request.decode(new UpdateAliasesDecoder()).actions();
             case COMPACT_COLLECTION ->
                 collection(request, catalog) + ", run "

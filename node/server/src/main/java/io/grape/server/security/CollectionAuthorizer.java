@@ -3,10 +3,12 @@ package io.grape.server.security;
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
+import io.grape.codecs.PublishRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.model.json.SchemaCodec;
@@ -44,7 +46,7 @@ public final class CollectionAuthorizer {
             case ROUTE_QUERY, LIST_COLLECTIONS -> true;
             case READ_CHANGES -> group.groupId() != HostedGroups.METADATA;
             case STATUS -> request.groupId() == RequestView.NO_GROUP; // a ping
-            case CREATE_COLLECTION, RENAME_COLLECTION, UPDATE_ALIASES ->
+            case CREATE_COLLECTION, RENAME_COLLECTION, PUBLISH_COLLECTION, UPDATE_ALIASES ->
                 namesAreInScope(principal, request, group.state().catalog());
             default -> request.has(RequestField.COLLECTION_ID);
         };
@@ -87,6 +89,11 @@ public final class CollectionAuthorizer {
         return switch (request.operation()) {
             case CREATE_COLLECTION ->
                 isInScope.test(request.decode(new CreateCollectionDecoder()).name());
+            case PUBLISH_COLLECTION ->
+                request.length() <= MAX_ALIAS_REQUEST_BYTES
+                        && PublishRequest.of(request.decode(new PublishCollectionDecoder()))
+                                .names()
+                                .allMatch(isInScope);
             case RENAME_COLLECTION ->
                 isInScope.test(request.decode(new RenameCollectionDecoder()).name());
             default ->

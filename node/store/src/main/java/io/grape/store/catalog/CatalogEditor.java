@@ -1,6 +1,7 @@
 package io.grape.store.catalog;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.json.CatalogCodec;
@@ -20,7 +21,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +94,40 @@ public final class CatalogEditor {
         if (!old.name().equals(name)) {
             checkUnused(name, "cannot rename '" + old.name() + "' to");
             put(old.name(name));
+        }
+    }
+
+    /** Renames a collection and adds aliases. It inherits the aliases of a collection that it replaces. Idempotent. */
+    public void publish(int id, PublishRequest request) {
+        CollectionDefinition published = definition(id);
+        checkAvailable(request.name(), false, id, request.mayReplace());
+        request.aliases().forEach(alias -> checkAvailable(alias, true, id, request.mayReplace()));
+        Set<String> aliases = new TreeSet<>(request.aliases());
+        aliases.addAll(published.aliases());
+        for (CollectionDescriptor other : base.all()) {
+            if (other.id() == id) {
+                continue;
+            }
+            List<String> theirs = new ArrayList<>(other.definition().aliases());
+            if (other.name().equals(request.name())) {
+                aliases.addAll(theirs);
+                drop(other.id());
+            } else if (theirs.removeAll(aliases)) {
+                put(other.definition().aliases(theirs));
+            }
+        }
+        aliases.remove(request.name());
+        put(published.name(request.name()).aliases(List.copyOf(aliases)));
+    }
+
+    /** A name replaces only a name, and an alias only an alias. */
+    private void checkAvailable(String name, boolean isAlias, int id, boolean mayReplace) {
+        CollectionDescriptor owner = base.byName(name);
+        if (owner != null && owner.id() != id) {
+            boolean isAliasOfOwner = !owner.name().equals(name);
+            if (!mayReplace || isAlias != isAliasOfOwner) {
+                checkUnused(name, "cannot publish a collection as");
+            }
         }
     }
 

@@ -2,11 +2,13 @@ package io.grape.store.state;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
+import io.grape.codecs.PublishRequest;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.model.ModelException;
@@ -35,6 +37,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             Operation.CREATE_COLLECTION,
             Operation.DROP_COLLECTION,
             Operation.RENAME_COLLECTION,
+            Operation.PUBLISH_COLLECTION,
             Operation.ALTER_COLLECTION,
             Operation.UPDATE_ALIASES);
 
@@ -138,6 +141,11 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 String name = request.decode(new RenameCollectionDecoder()).name();
                 Names.checkCollection(name);
                 yield editor -> editor.rename(id, name);
+            }
+            case PUBLISH_COLLECTION -> {
+                PublishRequest publish = PublishRequest.of(request.decode(new PublishCollectionDecoder()));
+                publish.names().forEach(Names::checkCollection);
+                yield editor -> editor.publish(id, publish);
             }
             case ALTER_COLLECTION -> {
                 List<SchemaChange> changes = LogDecoder.schemaChanges(
