@@ -37,7 +37,7 @@ final class RequestTracker implements SessionPool.Listener {
     private int readyResends;
     private int readyReads;
     private long nowNs;
-    private volatile IntFunction<@Nullable String> missingQuorum = _ -> null;
+    private volatile IntFunction<@Nullable String> missingQuorum = groupId -> null;
     private final KnownIndexes knownIndexes = new KnownIndexes();
     private final RetryBudget retryBudget = new RetryBudget();
     private final SlotRouter slotRouter;

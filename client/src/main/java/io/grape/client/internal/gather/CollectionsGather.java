@@ -53,7 +53,7 @@ public final class CollectionsGather extends Gather {
         if (part == 0) {
             revision = reply.revision();
         }
-        Set<Integer> ids = idsByRevision.computeIfAbsent(reply.revision(), _ -> new TreeSet<>());
+        Set<Integer> ids = idsByRevision.computeIfAbsent(reply.revision(), unused -> new TreeSet<>());
         for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
             if (part == 0) {
                 definitions.put(entry.collectionId(), entry.definition());

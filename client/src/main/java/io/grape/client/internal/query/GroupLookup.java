@@ -52,7 +52,7 @@ final class GroupLookup {
         Map<ShardKey, List<PointId>> idsByKey = new HashMap<>();
         for (Target target : targets) {
             if (target.shardKey() != null) {
-                idsByKey.computeIfAbsent(target.shardKey(), _ -> new ArrayList<>())
+                idsByKey.computeIfAbsent(target.shardKey(), key -> new ArrayList<>())
                         .add(target.id());
             }
         }
