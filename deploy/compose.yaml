@@ -11,14 +11,15 @@ x-node: &node
     test: ["CMD", "curl", "-fsS", "--cacert", "/run/secrets/ca.pem", "https://localhost:6333/readyz"]
     interval: 10s
     start_period: 60s
-# A node refuses to open its UDP port to other containers without both TLS and API keys.
-x-security: &security
+x-settings: &settings
+  GRAPE_DATA_DIRECTORY: /var/lib/grape/data
+  # A node refuses to open its UDP port to other containers without both TLS and API keys.
   GRAPE_TLS_CERTIFICATE: /run/secrets/node.pem
   GRAPE_TLS_KEY: /run/secrets/node.key
   GRAPE_TLS_CA: /run/secrets/ca.pem
   GRAPE_SECURITY_KEYS_FILE: /run/secrets/keys.yaml
 x-initial-member: &initial-member
-  <<: *security
+  <<: *settings
   GRAPE_CLUSTER_MEMBERS: '[{id: 0, endpoint: "grape-0:9410"}, {id: 1, endpoint: "grape-1:9410"}, {id: 2, endpoint: "grape-2:9410"}]'
 services:
   grape-0:
@@ -38,7 +39,7 @@ services:
     <<: *node
     profiles: [scale]
     command: [serve, --host, grape-3, --join, "grape-0:9410,grape-1:9410,grape-2:9410", --api-key-file, /run/secrets/admin.key]
-    environment: *security
+    environment: *settings
     secrets: [ca.pem, node.pem, node.key, keys.yaml, admin.key]
     volumes: ["grape-3:/var/lib/grape"]
   prometheus:

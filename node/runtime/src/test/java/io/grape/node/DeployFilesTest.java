@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.config.ConfigKey;
@@ -94,6 +95,10 @@ class DeployFilesTest {
         assertThat(config.operation().http().host()).isEqualTo("0.0.0.0");
         assertThat(config.operation().security().requiresKeys()).isTrue();
         assertThat(ExposureCheck.run(config, config.bindEndpoint())).isEmpty();
+
+        environment.put("QDRANT__STORAGE__STORAGE_PATH", "/qdrant/storage");
+        assertThatThrownBy(() -> NodeConfigFile.single(null, "localhost:9410", environment))
+                .hasMessageContaining("QDRANT__STORAGE__STORAGE_PATH");
     }
 
     private static List<Path> files(String... suffixes) throws IOException {
