@@ -165,7 +165,6 @@
             <validValue name="POSITION_NOT_REACHED" description="The replica did not apply the requested position in time">6</validValue>
             <validValue name="LEADERSHIP_LOST" description="Leadership was lost before the commit; the outcome is unknown">7</validValue>
             <validValue name="QUARANTINED" description="The replica has found corruption and no longer serves requests">8</validValue>
-            <validValue name="NO_QUORUM" description="The gateway's node has reached no quorum of the group for five seconds">9</validValue>
             <validValue name="SESSION_UNKNOWN" description="The session is not open on this node">20</validValue>
             <validValue name="SESSION_LIMIT" description="The node has reached its session limit">21</validValue>
             <validValue name="AUTHENTICATION_FAILED" description="The credentials are missing or invalid">22</validValue>
@@ -214,6 +213,7 @@
             <validValue name="TIMED_OUT" description="No reply before the deadline; the outcome is unknown">120</validValue>
             <validValue name="CLIENT_CLOSED" description="The client was closed while the request was in flight">121</validValue>
             <validValue name="OUTCOME_UNKNOWN" description="A write may have been applied, but its resend or confirmation failed">122</validValue>
+            <validValue name="NO_QUORUM" description="The gateway's node has reached no quorum of the group for five seconds">123</validValue>
             <validValue name="INTERNAL" description="A bug in Grape">200</validValue>
         </enum>
 

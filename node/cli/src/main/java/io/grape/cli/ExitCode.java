@@ -27,8 +27,14 @@ public final class ExitCode {
     public static int of(ErrorCode code) {
         return switch (code) {
             case OK -> OK;
-            case NOT_LEADER, BACK_PRESSURE, NODE_STOPPING, POSITION_NOT_REACHED, LEADERSHIP_LOST, NO_QUORUM, OUTCOME_UNKNOWN, TIMED_OUT ->
-                UNAVAILABLE;
+            case NOT_LEADER,
+                    BACK_PRESSURE,
+                    NODE_STOPPING,
+                    POSITION_NOT_REACHED,
+                    LEADERSHIP_LOST,
+                    NO_QUORUM,
+                    OUTCOME_UNKNOWN,
+                    TIMED_OUT -> UNAVAILABLE;
             case PORT_IN_USE, DATA_LOCKED, DISK_SPACE, STORAGE_FULL, DATA_CORRUPT, IO_FAILURE -> FAULT;
             case DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED, INVALID_CONFIGURATION -> CONFIGURATION;
             case INTERNAL, CLIENT_CLOSED, NULL_VAL -> INTERNAL_ERROR;

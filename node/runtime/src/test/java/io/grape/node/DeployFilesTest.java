@@ -1,7 +1,7 @@
 package io.grape.node;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.node.config.ConfigKey;
 import io.grape.node.config.ConfigKeys;

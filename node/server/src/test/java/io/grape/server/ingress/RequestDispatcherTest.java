@@ -28,6 +28,8 @@ import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.InboundRouter;
+import io.grape.raft.pipeline.RequestSink;
+import io.grape.server.RequestReplies;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
@@ -317,6 +319,17 @@ class RequestDispatcherTest {
         header.version(MessageHeaderEncoder.SCHEMA_VERSION + 1).blockLength(StatusEncoder.BLOCK_LENGTH + 1);
         dispatch(StatusEncoder.BLOCK_LENGTH + 1);
         assertThat(errors).containsExactly(ErrorCode.UNSUPPORTED_VERSION);
+    }
+
+    @Test
+    void writeDuringALeadershipTransferNamesTheNewLeader() {
+        connect(1);
+        var pipelineReplies = new RequestReplies(replies, (_, _, _, _) -> true, _ -> null, () -> "");
+
+        pipelineReplies.onRejected(SESSION, 1, RequestSink.LEADER_CHANGING, 0);
+
+        assertThat(errors).containsExactly(ErrorCode.BACK_PRESSURE);
+        assertThat(lastErrorText).contains("new leader");
     }
 
     @Test

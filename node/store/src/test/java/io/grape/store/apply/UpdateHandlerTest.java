@@ -26,8 +26,11 @@ import io.grape.model.update.Update;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.admission.WriteValidator;
 import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.capacity.IndexingBackpressure;
+import io.grape.store.capacity.NodeBudget;
 import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.index.StoreIndex;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
@@ -41,6 +44,8 @@ import io.grape.store.testing.EmptyStore;
 import io.grape.store.trace.RequestTracer;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.collection.IndexConfig;
+import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -107,10 +112,18 @@ class UpdateHandlerTest {
         }
     }
 
+    /** Reports unlimited space until it is refreshed. */
+    private final DiskSpaceMonitor disk = new DiskSpaceMonitor(() -> 1L << 30, () -> Long.MAX_VALUE, 0, () -> 0);
+
     @BeforeEach
     void open() {
         StoreFactory stores = (id, columns) -> new MappedStore(
-                PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, budgetBytes)));
+                VectorCollection.of(
+                        PointStore.open(PointStoreConfig.of(directory.resolve("c" + id), columns, budgetBytes)),
+                        IndexConfig.disabled()),
+                StoreIndex.NONE,
+                new NodeBudget(Long.MAX_VALUE, disk),
+                IndexingBackpressure.NONE);
         machine = new DataStateMachine(
                 stores,
                 new Recorder(),
@@ -292,6 +305,20 @@ class UpdateHandlerTest {
         assertThat(update(Update.overwritePayload(ALL, Map.of("a", "x".repeat(1 << 20)))))
                 .startsWith("MEMORY_LIMIT");
         assertThat(payload(0)).isEqualTo("{n:0}");
+    }
+
+    @Test
+    void backPressureNamesDiskSpaceOrMigration() {
+        RequestView request = propose(body(Update.clearPayload(ALL)));
+
+        disk.refresh();
+        machine.pendingWrites().add(2L << 30);
+        assertThat(validator.validate(request, machine)).isEqualTo(ErrorCode.BACK_PRESSURE);
+        assertThat(request.rejectionMessage(ErrorCode.BACK_PRESSURE, "")).contains("disk space");
+
+        machine.shards().throttled().set(0, true);
+        assertThat(validator.validate(request, machine)).isEqualTo(ErrorCode.BACK_PRESSURE);
+        assertThat(request.rejectionMessage(ErrorCode.BACK_PRESSURE, "")).contains("shard migration");
     }
 
     @Test
