@@ -112,10 +112,7 @@ public final class ApiException extends RuntimeException {
                 && switch (update.code()) {
                     case AUTHENTICATION_FAILED, FORBIDDEN, UNSUPPORTED_VERSION -> true;
                     case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW, RATE_LIMITED -> true;
-                    // The client checks the content first, except for the length of a text. Any other violation is a
-                    // quota.
-                    case STRICT_MODE_VIOLATION ->
-                        !String.valueOf(update.getMessage()).contains("max_length");
+                    case STRICT_MODE_VIOLATION -> !ErrorPhrases.isTextTooLong(String.valueOf(update.getMessage()));
                     default -> false;
                 };
     }

@@ -32,6 +32,11 @@ final class ErrorPhrases {
         return text.contains("; choose another name or delete that alias of '");
     }
 
+    /** Recognizes the only violation of strict mode by a request's content that the client cannot find before it sends a part. */
+    static boolean isTextTooLong(String text) {
+        return !text.startsWith("Limit exceeded: collection '") && text.contains("max_length");
+    }
+
     static String unknownPoint(String text) {
         if (text.startsWith("No point with id")) {
             return text;

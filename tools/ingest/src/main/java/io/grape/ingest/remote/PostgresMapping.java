@@ -28,13 +28,6 @@ final class PostgresMapping {
     private static final String UNCHANGED_ID =
             "^(0|[1-9][0-9]{0,18}|(?!0{8}-0{4}-0{4})[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$";
 
-    /** Matches a row whose payload column is neither null nor an object, or has a member with one of the given names. */
-    private static final String CANNOT_FLATTEN = """
-            CASE json_typeof(to_json(t.payload))
-            WHEN 'object' THEN EXISTS (SELECT FROM json_object_keys(to_json(t.payload)) member(name) WHERE member.name IN (%s))
-            ELSE json_typeof(to_json(t.payload)) <> 'null' END
-            """;
-
     private final List<PostgresColumn> key;
     private final Map<String, PostgresColumn> vectors = new LinkedHashMap<>();
     private final List<PostgresColumn> fields = new ArrayList<>();
@@ -55,7 +48,16 @@ final class PostgresMapping {
             fields.remove(key.getFirst());
         }
         flattensPayload = fields.stream().anyMatch(column -> column.name().equals(PAYLOAD_COLUMN))
-                && !anyRow.test(CANNOT_FLATTEN.formatted(join(fields, PostgresColumn::nameLiteral)));
+                && !anyRow.test(cannotFlatten(fields));
+    }
+
+    /** Returns the condition for a row whose payload column is neither null nor an object, or has a member with the name of a field. */
+    private static String cannotFlatten(List<PostgresColumn> fields) {
+        return """
+            CASE json_typeof(to_json(t.payload))
+            WHEN 'object' THEN EXISTS (SELECT FROM json_object_keys(to_json(t.payload)) member(name) WHERE member.name IN (%s))
+            ELSE json_typeof(to_json(t.payload)) <> 'null' END
+            """.formatted(join(fields, PostgresColumn::nameLiteral));
     }
 
     /** Returns the column of each vector, by the vector's name. */
