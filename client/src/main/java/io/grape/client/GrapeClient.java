@@ -2,6 +2,7 @@ package io.grape.client;
 
 import io.grape.client.admin.NodeStatus;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
 import io.grape.client.internal.call.AsyncReads;
 import io.grape.client.internal.call.CatalogClient;
@@ -240,6 +241,16 @@ public final class GrapeClient implements AutoCloseable {
      */
     public CollectionClient on(String name) {
         return new CollectionClient(this, router, catalog.bind(name), ReadOptions.DEFAULT);
+    }
+
+    /**
+     * Like {@link #on(String)}, with a consistency level for the reads. Unless that is linearizable, the lookup needs no
+     * quorum either. Each call may block for a lookup, so keep the result.
+     */
+    public CollectionClient on(String name, Consistency level) {
+        CollectionBinding binding =
+                level.equals(Consistency.LINEARIZABLE) ? catalog.bind(name) : catalog.bindLocally(name);
+        return new CollectionClient(this, router, binding, ReadOptions.DEFAULT).withConsistency(level);
     }
 
     /**

@@ -382,7 +382,10 @@ final class RequestTracker implements SessionPool.Listener {
     private void applyRetryAction(
             RetryPolicy.Action action, RequestSlot slot, NodeSession session, Rejection rejection) {
         switch (action) {
-            case FAIL -> fail(slot, rejection.code(), rejection.message());
+            case FAIL -> {
+                boolean isKeyRejected = rejection.code() == ErrorCode.AUTHENTICATION_FAILED;
+                fail(slot, rejection.code(), isKeyRejected ? rejectedKeyMessage(session) : rejection.message());
+            }
             case RETRY_LATER ->
                 scheduleResend(slot, nowNs + RetryPolicy.backoffNs(rejection, slot.backoffs++, slot.isWrite), false);
             case FOLLOW_LEADER -> {
@@ -449,9 +452,7 @@ final class RequestTracker implements SessionPool.Listener {
             if (slot.state == RequestSlot.State.READY && credential.equals(slot.credential)) {
                 NodeSession target = route(slot);
                 if (target == null || target.equals(session)) {
-                    String message = "the node at " + session.endpoint()
-                            + " rejected the API key; check that every node has the same keys";
-                    fail(slot, ErrorCode.AUTHENTICATION_FAILED, message);
+                    fail(slot, ErrorCode.AUTHENTICATION_FAILED, rejectedKeyMessage(session));
                 }
             }
         }
@@ -642,6 +643,9 @@ final class RequestTracker implements SessionPool.Listener {
         if (slot.isWrite) {
             message.append(isOutcomeUnknown ? "; the outcome is unknown" : "; the write was not applied");
         }
+        if (slot.target == RequestSlot.LEADER && sessions.leader(slot.groupId) == null) {
+            message.append("; group ").append(slot.groupId).append(" has no reachable leader");
+        }
         if (slot.lastCode != ErrorCode.OK) {
             message.append("; the last rejection was ")
                     .append(slot.lastCode)
@@ -649,6 +653,10 @@ final class RequestTracker implements SessionPool.Listener {
                     .append(slot.lastMessage);
         }
         return message.append(sessions.describeForeignNodes()).toString();
+    }
+
+    private static String rejectedKeyMessage(NodeSession session) {
+        return "the node at " + session.endpoint() + " rejected the API key; check that every node has the same keys";
     }
 
     private static String notMemberMessage(RequestSlot slot) {

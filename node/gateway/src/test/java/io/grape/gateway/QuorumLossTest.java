@@ -50,6 +50,10 @@ class QuorumLossTest {
             assertNoQuorum(cluster.send("PUT", "/collections/other", SCHEMA));
             assertNoQuorum(cluster.send("POST", "/collections/films/snapshots", ""));
             assertThat(local.count().points()).isOne();
+            try (GrapeClient late =
+                    GrapeClient.connect(cluster.node(0).clientConfig().build())) {
+                assertThat(late.on("films", Consistency.LOCAL).count().points()).isOne();
+            }
             assertThat(cluster.send("GET", "/grape/v1/cluster", "").body()).contains("\"red\"");
         }
     }

@@ -1,11 +1,13 @@
 package io.grape.client.internal.call;
 
 import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.Consistency;
 import io.grape.client.internal.gather.CollectionsGather;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.ReplyDecoder.Listing;
 import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;
@@ -55,6 +57,13 @@ public final class CatalogClient {
         return binding;
     }
 
+    /** Like {@link #bind}, but needs no quorum if a node knows the name. The groups reject a binding that is stale. */
+    public CollectionBinding bindLocally(String name) {
+        Optional<CollectionInfo> found =
+                bindings.containsKey(name) ? Optional.empty() : findDefinition(name, Consistency.LOCAL);
+        return found.map(info -> new CollectionBinding(this, name, info)).orElseGet(() -> bind(name));
+    }
+
     public List<CollectionInfo> list() {
         return fetch("").collections();
     }
@@ -75,10 +84,17 @@ public final class CatalogClient {
      * on other data groups. The counts are 0, and a catalog change that has not returned yet may already show.
      */
     Optional<CollectionInfo> findKeyed(String name) {
-        ClientRequest request = router.request().listCollections(name).toGroup(RequestRouter.METADATA_GROUP);
+        return findDefinition(name, Consistency.LINEARIZABLE)
+                .filter(info -> info.schema().sharding() == Sharding.BY_KEY);
+    }
+
+    private Optional<CollectionInfo> findDefinition(String name, Consistency level) {
+        ClientRequest request = router.request()
+                .listCollections(name)
+                .toGroup(RequestRouter.METADATA_GROUP)
+                .readAt(level, RequestSlot.ANY_NODE);
         return router.await(request, ReplyDecoder::collections).collections().stream()
                 .filter(info -> info.definition().names().contains(name))
-                .filter(info -> info.schema().sharding() == Sharding.BY_KEY)
                 .findAny();
     }
 
