@@ -877,6 +877,10 @@
             <field name="nodeId" id="3" type="int32" description="Node id"/>
             <field name="isHeard" id="4" type="BooleanType" description="Whether a message from it arrived within the last four report intervals"/>
         </group>
+        <group name="brokenLinks" id="5" dimensionType="groupSizeEncoding" description="The links that the sender itself has found broken">
+            <field name="firstNodeId" id="6" type="int32" description="One end"/>
+            <field name="secondNodeId" id="7" type="int32" description="The other end"/>
+        </group>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>

@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.health.PauseAwareClock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,10 @@ public final class LinkMonitor implements PeriodicTask {
     private static final int SILENT_INTERVALS = 4;
 
     /** The evidence must last this long, because nodes notice that a peer stops or starts at different times. */
-    private static final int CONFIRMATION_INTERVALS = 6;
+    private static final int CONFIRMATION_INTERVALS = 7;
+
+    /** Evidence fades by this fraction of an interval per interval, so that the short outages of a lossy link add up. */
+    private static final double EVIDENCE_DECAY = 0.2;
 
     /** Leaders avoid a link for this long after it has recovered, so that they do not follow one that flaps. */
     private static final int AVOIDANCE_INTERVALS = 40;
@@ -61,7 +65,7 @@ public final class LinkMonitor implements PeriodicTask {
     private final PauseAwareClock runningTime;
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
     private final Hearing local = new Hearing();
-    private final Map<Link, Long> suspectedSinceNs = new HashMap<>();
+    private final Map<Link, Double> evidence = new HashMap<>();
     private final Map<Link, Long> avoidedUntilNs = new HashMap<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -70,6 +74,7 @@ public final class LinkMonitor implements PeriodicTask {
     private final LinkReportDecoder decoder = new LinkReportDecoder();
 
     private List<MemberConfig> currentMembers = List.of();
+    private List<Link> confirmedLinks = List.of();
     private long runningNs;
     private long nextReportNs;
     private volatile Set<Link> brokenLinks = Set.of();
@@ -93,9 +98,13 @@ public final class LinkMonitor implements PeriodicTask {
         final IntHashSet heard = new IntHashSet();
         final IntHashSet silent = new IntHashSet();
 
+        /** Passed on because the reports of one end may not reach the other. */
+        final List<Link> confirmedLinks = new ArrayList<>();
+
         void clear() {
             heard.clear();
             silent.clear();
+            confirmedLinks.clear();
         }
     }
 
@@ -156,6 +165,9 @@ public final class LinkMonitor implements PeriodicTask {
             IntHashSet nodes = entry.isHeard() == BooleanType.TRUE ? peer.reported.heard : peer.reported.silent;
             nodes.add(entry.nodeId());
         }
+        for (LinkReportDecoder.BrokenLinksDecoder link : decoder.brokenLinks()) {
+            peer.reported.confirmedLinks.add(Link.between(link.firstNodeId(), link.secondNodeId()));
+        }
     }
 
     @Override
@@ -170,7 +182,7 @@ public final class LinkMonitor implements PeriodicTask {
             updatePeers();
         }
         boolean isAnySilent = classifyPeers();
-        if (isAnySilent || !silentNodes.isEmpty() || !suspectedSinceNs.isEmpty() || !avoidedUntilNs.isEmpty()) {
+        if (isAnySilent || !silentNodes.isEmpty() || !evidence.isEmpty() || !avoidedUntilNs.isEmpty()) {
             updateLinks();
         }
         return sendReports();
@@ -199,22 +211,16 @@ public final class LinkMonitor implements PeriodicTask {
             } else if (peer.hasMadeContact) {
                 local.heard.add(peer.nodeId);
             }
-            isAnySilent |= !peer.reported.silent.isEmpty();
+            isAnySilent |= !peer.reported.silent.isEmpty() || !peer.reported.confirmedLinks.isEmpty();
         }
         return isAnySilent || !local.silent.isEmpty();
     }
 
     private void updateLinks() {
         silentNodes = Set.copyOf(local.silent);
-        Set<Link> suspected = suspectedLinks();
-        suspectedSinceNs.keySet().retainAll(suspected);
-        Set<Link> broken = new HashSet<>();
-        for (Link link : suspected) {
-            long sinceNs = suspectedSinceNs.computeIfAbsent(link, _ -> runningNs);
-            if (runningNs - sinceNs >= CONFIRMATION_INTERVALS * intervalNs) {
-                broken.add(link);
-            }
-        }
+        confirmedLinks = confirm(suspectedLinks());
+        Set<Link> broken = new HashSet<>(confirmedLinks);
+        peers.values().forEach(peer -> broken.addAll(peer.reported.confirmedLinks));
         broken.forEach(link -> avoidedUntilNs.put(link, runningNs + AVOIDANCE_INTERVALS * intervalNs));
         boolean hasAvoidanceEnded = avoidedUntilNs.values().removeIf(untilNs -> untilNs <= runningNs);
         if (hasAvoidanceEnded || !broken.equals(brokenLinks)) {
@@ -222,6 +228,18 @@ public final class LinkMonitor implements PeriodicTask {
             brokenLinks = Set.copyOf(broken);
             publishPenalties();
         }
+    }
+
+    /** Adds one interval to the evidence, and returns the suspected links for which that suffices. */
+    private List<Link> confirm(Set<Link> suspected) {
+        suspected.forEach(link -> evidence.putIfAbsent(link, 0.0));
+        evidence.replaceAll((link, intervals) -> suspected.contains(link)
+                ? Math.min(intervals + 1, CONFIRMATION_INTERVALS)
+                : intervals - EVIDENCE_DECAY);
+        evidence.values().removeIf(intervals -> intervals <= 0);
+        return suspected.stream()
+                .filter(link -> evidence.getOrDefault(link, 0.0) >= CONFIRMATION_INTERVALS)
+                .toList();
     }
 
     private void publishPenalties() {
@@ -260,6 +278,12 @@ public final class LinkMonitor implements PeriodicTask {
             if (isHeard || local.silent.contains(peer.nodeId)) {
                 entries.next().nodeId(peer.nodeId).isHeard(isHeard ? BooleanType.TRUE : BooleanType.FALSE);
             }
+        }
+        LinkReportEncoder.BrokenLinksEncoder links = encoder.brokenLinksCount(confirmedLinks.size());
+        for (int i = 0; i < confirmedLinks.size(); i++) {
+            links.next()
+                    .firstNodeId(confirmedLinks.get(i).first())
+                    .secondNodeId(confirmedLinks.get(i).second());
         }
         int sent = 0;
         for (Peer peer : peers.values()) {

@@ -88,6 +88,26 @@ class LinkMonitorTest {
     }
 
     @Test
+    void shortOutagesOfALossyLinkAddUp() {
+        isCut = (from, to) -> from + to == 2 && nowNs / MS % 2_000 >= 250;
+        run(8_000);
+        assertThat(avoided)
+                .hasSize(NODES)
+                .allSatisfy(
+                        (_, penalties) -> assertThat(penalties.applyAsInt(0)).isPositive());
+    }
+
+    @Test
+    void endThatNoticesNothingLearnsOfTheBrokenLinkFromTheThirdNode() {
+        isCut = (from, to) -> from + to == 2;
+        for (int i = 0; i < 8; i++) {
+            monitors.getFirst().onContact(2);
+            run(500);
+        }
+        assertThat(monitors.getFirst().brokenLinks()).containsExactly(new Link(0, 2));
+    }
+
+    @Test
     void raftTrafficMakesUpForLostReports() {
         isCut = (from, to) -> from == 2 && to == 0;
         for (int i = 0; i < 20; i++) {
