@@ -64,6 +64,7 @@ class OutlierTest {
                 }
             });
         }
+        System.out.printf("%s: missed %d of %d%n", stage, missed.size(), vectors.size());
         assertThat(missed).as(stage).hasSizeLessThanOrEqualTo(vectors.size() / 1_000);
     }
 

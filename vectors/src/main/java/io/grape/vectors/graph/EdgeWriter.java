@@ -1,5 +1,6 @@
 package io.grape.vectors.graph;
 
+import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import java.lang.foreign.MemorySegment;
 
@@ -27,6 +28,7 @@ final class EdgeWriter {
     private final RowVectors rows;
     private final NeighborSelector selector;
     private final NodeDistances distances;
+    private final int[] neighbors = new int[MAX_DEGREE];
 
     EdgeWriter(NodeFiles nodes, NodeLocks locks, RowVectors rows) {
         this.nodes = nodes;
@@ -84,35 +86,35 @@ final class EdgeWriter {
     /** Returns whether the list now contains the edge. */
     @HotPath
     private boolean addToAvailableSlot(int from, int to) {
-        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(from)];
-        long links = nodes.linksOffset(from);
+        int evictableSlots = nodes.readList(from, neighbors);
         int freeSlot = -1;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(memory, links, slot);
-            if (neighbor == to) {
+            if (neighbors[slot] == to) {
                 return true;
             }
-            freeSlot = neighbor < 0 ? slot : freeSlot;
+            freeSlot = neighbors[slot] < 0 ? slot : freeSlot;
         }
-        // Evict from the end, where the farthest neighbors were originally written.
-        for (int slot = MAX_DEGREE - 1; freeSlot < 0 && slot >= 0; slot--) {
-            freeSlot = tryEvict(from, memory, links, slot) ? slot : freeSlot;
-        }
+        freeSlot = freeSlot < 0 ? evict(from, evictableSlots) : freeSlot;
         if (freeSlot < 0) {
             return false;
         }
         nodes.addInEdge(to);
         nodes.setDiverseSlots(from, nodes.diverseSlots(from) & ~(1 << freeSlot));
-        NodeFiles.setNeighborRelease(memory, links, freeSlot, to);
+        NodeFiles.setNeighborRelease(
+                AddressSpace.ALL, nodes.linksAddress(nodes.baseAddressesAcquire(), from), freeSlot, to);
         return true;
     }
 
-    /** Returns true and decrements the target's in-degree if the edge is evictable and not protected. */
+    /** Releases an evictable edge of the list in {@link #neighbors}, and returns its slot, or -1 if all are protected. */
     @HotPath
-    private boolean tryEvict(int from, MemorySegment memory, long links, int slot) {
-        return slot > 0
-                && NodeFiles.isEvictable(memory, links, slot)
-                && tryRelease(from, nodes.neighbor(memory, links, slot));
+    private int evict(int from, int evictableSlots) {
+        // Evict from the end, where the farthest neighbors were originally written. The first slot holds the anchor.
+        for (int slot = MAX_DEGREE - 1; slot > 0; slot--) {
+            if ((evictableSlots & 1 << slot) != 0 && tryRelease(from, neighbors[slot])) {
+                return slot;
+            }
+        }
+        return -1;
     }
 
     /** Returns true and decrements the target's in-degree unless the target depends on this edge. */
@@ -150,10 +152,7 @@ final class EdgeWriter {
         }
         // Count the edge first, so that the target does not appear unreachable.
         nodes.addInEdge(to);
-        int freeSlot = -1;
-        for (int slot = MAX_DEGREE - 1; freeSlot < 0 && slot >= 0; slot--) {
-            freeSlot = tryEvict(from, memory, links, slot) ? slot : freeSlot;
-        }
+        int freeSlot = evict(from, nodes.readList(from, neighbors));
         // Every edge is diverse or is protected. Evict the farthest one that is not protected.
         for (int i = selector.selectedCount() - 1; freeSlot < 0 && i >= 0; i--) {
             int neighbor = selector.selected(i);
@@ -186,24 +185,23 @@ final class EdgeWriter {
     void anchor(int node, NeighborSelector candidates) {
         for (int rank = 0; rank < Math.min(candidates.count(), MAX_DEGREE); rank++) {
             int neighbor = candidates.nearest(rank);
-            if (countAnchored(neighbor, node) < MAX_ANCHORED_NODES
-                    && moveToFirstSlot(node, neighbor)
-                    && add(neighbor, node, true)) {
+            if (canAnchor(neighbor, node) && moveToFirstSlot(node, neighbor) && add(neighbor, node, true)) {
                 return;
             }
         }
     }
 
     @HotPath
-    private int countAnchored(int anchor, int excluded) {
-        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(anchor)];
-        long links = nodes.linksOffset(anchor);
-        int count = 0;
-        for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = nodes.neighbor(memory, links, slot);
-            count += neighbor >= 0 && neighbor != excluded && nodes.anchorOf(neighbor) == anchor ? 1 : 0;
+    private boolean canAnchor(int anchor, int node) {
+        nodes.readList(anchor, neighbors);
+        int availableSlots = 0;
+        for (int neighbor : neighbors) {
+            boolean isAvailable = neighbor < 0 || neighbor == node || nodes.anchorOf(neighbor) != anchor;
+            if (isAvailable && ++availableSlots > MAX_DEGREE - MAX_ANCHORED_NODES) {
+                return true;
+            }
         }
-        return count;
+        return false;
     }
 
     /** Swaps an edge with the first one. Returns false if the list does not contain it. */

@@ -128,7 +128,7 @@ public final class GraphInserter implements AutoCloseable {
     private void insert(int node, long sequence) {
         graph.counters().addInsertion();
         writeCode(node);
-        selectNeighbors(node, sequence);
+        selectNeighbors(node, sequence, efConstruction);
         growthSample = DistanceGrowth.sample(search.beam());
         writer.writeNew(node, selector);
         writer.anchor(node, selector);
@@ -150,7 +150,8 @@ public final class GraphInserter implements AutoCloseable {
             if (neighbor >= 0 && hasNewerNeighbors(neighbor, newest)) {
                 graph.counters().addRefresh();
                 setQuery(node);
-                relink(node, sequence);
+                // The neighbors of an outlier are hubs, which a narrow search finds.
+                relink(node, sequence, Math.max(MAX_DEGREE, efConstruction / 3));
                 return;
             }
         }
@@ -214,11 +215,11 @@ public final class GraphInserter implements AutoCloseable {
         graph.counters().addInsertion();
         // The code is missing if the row was skipped as deleted but is live in the recovered state.
         writeCode(node);
-        relink(node, sequence);
+        relink(node, sequence, efConstruction);
     }
 
-    private void relink(int node, long sequence) {
-        selectNeighbors(node, sequence);
+    private void relink(int node, long sequence, int ef) {
+        selectNeighbors(node, sequence, ef);
         if (!addReverseEdges(node) && !writer.ensureIncomingEdge(node, selector)) {
             graph.entries().replace(node % graph.entries().count(), node);
         }
@@ -231,8 +232,8 @@ public final class GraphInserter implements AutoCloseable {
      * those, which keep the node connected until a later consolidation repairs its list.
      */
     @HotPath
-    private void selectNeighbors(int node, long sequence) {
-        search.configure(efConstruction, MAX_DEGREE, MAX_COPIES, WorkMeter.UNLIMITED);
+    private void selectNeighbors(int node, long sequence, int ef) {
+        search.configure(ef, MAX_DEGREE, MAX_COPIES, WorkMeter.UNLIMITED);
         search.ignoreDeleted(graph.consolidation().sequence());
         search.run(graph.claimed());
         if (search.beam().count() == 0) {
@@ -334,7 +335,7 @@ public final class GraphInserter implements AutoCloseable {
         if (nodes.inDegree(node) == 0) {
             graph.counters().addInsertion();
             setQuery(node);
-            selectNeighbors(node, sequence);
+            selectNeighbors(node, sequence, efConstruction);
             writer.ensureIncomingEdge(node, selector);
         }
     }

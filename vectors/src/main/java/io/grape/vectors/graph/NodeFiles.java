@@ -229,6 +229,20 @@ final class NodeFiles implements AutoCloseable {
         COUNT.set(AddressSpace.ALL, diverseSlots.address(node), slots);
     }
 
+    /** Reads every slot of a list as {@link #neighbor} would, but faster. Returns a bit set of the evictable slots. */
+    @HotPath
+    int readList(int node, int[] neighbors) {
+        readSlots(AddressSpace.ALL, linksAddress(baseAddressesAcquire(), node), neighbors);
+        int limit = nodeLimit;
+        int evictableSlots = 0;
+        for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
+            evictableSlots |= (neighbors[slot] >>> (Integer.SIZE - 1)) << slot;
+            int neighbor = neighborOf(neighbors[slot]);
+            neighbors[slot] = neighbor < limit ? neighbor : -1;
+        }
+        return evictableSlots;
+    }
+
     /** Returns the neighbor in a node's first slot, whose edge back to the node is never evicted, or -1. */
     @HotPath
     int anchorOf(int node) {
