@@ -60,6 +60,7 @@ class RecoveryScenario {
             nodes.start(1);
             try (GrapeClient early = nodes.connect(1)) {
                 RecoveryFixture.createPoints(early, 1);
+                assertThat(early.admin().clusterUid()).isNotEmpty();
                 CollectionClient films = early.on("films").withTimeout(Duration.ofMillis(500));
                 nodes.wipe(1);
                 nodes.start(1);

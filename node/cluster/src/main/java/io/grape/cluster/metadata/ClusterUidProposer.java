@@ -41,8 +41,11 @@ public final class ClusterUidProposer implements Agent {
     @Override
     @HotPath
     public int doWork() {
-        boolean isDue =
-                cluster.clusterUid() == 0 && metadata.status().isLeader() && clock.nanoTime() - nextAttemptNs >= 0;
+        // Clients bind to the UID, so it must not wait for a retry. A leader rejects proposals until its vote is
+        // durable, which the commit of its first entry implies.
+        boolean isDue = cluster.clusterUid() == 0
+                && metadata.status().commitIndex() >= metadata.status().readyIndex()
+                && clock.nanoTime() - nextAttemptNs >= 0;
         return isDue ? propose() : 0;
     }
 
