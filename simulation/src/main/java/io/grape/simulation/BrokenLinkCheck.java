@@ -6,7 +6,6 @@ import io.grape.simulation.node.SimNode;
 import io.grape.simulation.workload.SimClient;
 import io.grape.store.group.HostedGroups;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -92,13 +91,15 @@ final class BrokenLinkCheck {
     }
 
     private boolean isCatalogPropagated() {
-        return IntStream.rangeClosed(1, config.groups())
-                .allMatch(groupId -> catalogRevision(groupId) == catalogRevision(HostedGroups.METADATA));
-    }
-
-    private long catalogRevision(int groupId) {
-        SimNode leader = Objects.requireNonNull(cluster.leader(groupId));
-        return leader.state(groupId).catalogRevision();
+        SimNode metadataLeader = cluster.leader(HostedGroups.METADATA);
+        if (metadataLeader == null) {
+            return false;
+        }
+        long revision = metadataLeader.state(HostedGroups.METADATA).catalogRevision();
+        return IntStream.rangeClosed(1, config.groups()).allMatch(groupId -> {
+            SimNode leader = cluster.leader(groupId);
+            return leader != null && leader.state(groupId).catalogRevision() == revision;
+        });
     }
 
     private void await(String description, long timeoutNs, BooleanSupplier condition) {
