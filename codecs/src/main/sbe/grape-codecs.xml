@@ -871,7 +871,7 @@
         <field name="collectionId" id="3" type="int32" description="Collection id"/>
         <data name="fields" id="4" type="varDataEncoding" description="Paths and types; see FieldListCodec"/>
     </sbe:message>
-    <sbe:message name="LinkReport" id="452" description="Peer message: the nodes that the sender hears; sent up to four times per second">
+    <sbe:message name="LinkReport" id="452" description="Peer message: the nodes from which the sender receives messages; sent up to four times per second">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>
         <group name="peers" id="2" dimensionType="groupSizeEncoding" description="Replaces the sender's previous report">
             <field name="nodeId" id="3" type="int32" description="Node id"/>

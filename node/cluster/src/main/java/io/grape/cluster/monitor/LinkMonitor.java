@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distinguishes a broken link from a failed node. Every node regularly tells every other one which nodes it hears. A
- * link is broken if one end does not hear the other, although a third node does. See Ng, Haridi and Carbone, "Omni-Paxos"
+ * Distinguishes a broken link from a failed node. Every node regularly reports from which nodes it receives messages. A
+ * link is broken if one end receives none from the other, although a third node does. See Ng, Haridi and Carbone, "Omni-Paxos"
  * (EuroSys 2023), section 2, on partial connectivity.
  *
  * <p>Confined to the ingress thread, except for {@link #brokenLinks} and {@link #silentNodes}. Allocates only while a node
@@ -200,7 +200,7 @@ public final class LinkMonitor implements PeriodicTask {
         }
     }
 
-    /** Updates what this node hears, and returns whether it or a peer misses any node. */
+    /** Finds the silent peers, and returns whether this node or any peer has found one. */
     private boolean classifyPeers() {
         local.clear();
         boolean isAnySilent = false;
