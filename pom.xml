@@ -137,6 +137,7 @@
             <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version></dependency>

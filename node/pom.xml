@@ -13,6 +13,7 @@
     <name>Grape node</name>
     <description>The parts of a Grape server</description>
     <modules>
+        <module>query</module>
         <module>store</module>
         <module>cluster</module>
         <module>server</module>

@@ -30,6 +30,7 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-mapping</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-ingest</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-backup</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-store</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>

@@ -10,7 +10,7 @@
     </parent>
     <artifactId>grape-store</artifactId>
     <name>Grape store</name>
-    <description>The replicated state machine: collections, queries and checkpoints</description>
+    <description>The replicated state machine: collections, reads, writes and checkpoints</description>
     <properties>
         <grape.module.name>io.grape.store</grape.module.name>
     </properties>
@@ -21,12 +21,8 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-query</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
-        <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
-        <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
-        <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-icu</artifactId></dependency>
-        <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
-        <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId></dependency>
         <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -1,6 +1,6 @@
 package io.grape.client;
 
-import io.grape.client.session.ClientNetwork;
+import io.grape.client.internal.session.ClientNetwork;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;

@@ -10,7 +10,7 @@ import io.grape.client.internal.routing.ExportRange;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.session.RequestSlot;
+import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;

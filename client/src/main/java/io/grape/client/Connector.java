@@ -1,8 +1,8 @@
 package io.grape.client;
 
-import io.grape.client.session.AeronNetwork;
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.SessionConfig;
+import io.grape.client.internal.session.AeronNetwork;
+import io.grape.client.internal.session.ClientCore;
+import io.grape.client.internal.session.SessionConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;

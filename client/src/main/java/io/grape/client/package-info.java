@@ -21,7 +21,7 @@
  *   <li>{@link io.grape.client.ClusterAdmin} and {@link io.grape.client.ShardAdmin}: administration
  * </ul>
  *
- * <p>Their arguments and results are in the subpackages, except {@code internal} and {@code session}, which are not API.
+ * <p>Their arguments and results are in the subpackages, except {@code internal}, which is not API.
  *
  * <h2>Threading</h2>
  *

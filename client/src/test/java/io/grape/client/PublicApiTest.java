@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Pins the public surface. A change here belongs in the changelog. */
 class PublicApiTest {
     private static final String ROOT = "io.grape.client.";
-    private static final Pattern INTERNAL = Pattern.compile("client\\.(internal|session)\\.");
+    private static final Pattern INTERNAL = Pattern.compile("client\\.internal\\.");
 
     @Test
     void onlyTheListedTypesArePublic() throws Exception {

@@ -1,7 +1,7 @@
 package io.grape.client;
 
 import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.session.ClientCore;
+import io.grape.client.internal.session.ClientCore;
 import java.time.Duration;
 
 /** Creates clients for the tests of other packages. */

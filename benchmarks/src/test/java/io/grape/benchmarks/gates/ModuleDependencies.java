@@ -25,7 +25,8 @@ final class ModuleDependencies {
             Map.entry("tools/mapping", Set.of()),
             Map.entry("tools/ingest", Set.of("client", "tools/mapping")),
             Map.entry("tools/backup", Set.of("client")),
-            Map.entry("node/store", Set.of("model", "raft", "shards", "vectors")),
+            Map.entry("node/query", Set.of("model", "shards", "vectors")),
+            Map.entry("node/store", Set.of("node/query", "raft")),
             Map.entry("node/cluster", Set.of("node/store")),
             Map.entry("node/server", Set.of("node/cluster", "transport")),
             Map.entry("node/runtime", Set.of("node/server", "client")),
@@ -63,7 +64,7 @@ final class ModuleDependencies {
         int dot = suffix.indexOf('.');
         String name = dot < 0 ? suffix : suffix.substring(0, dot);
         return switch (name) {
-            case "store", "cluster", "server", "gateway", "cli" -> "node/" + name;
+            case "query", "store", "cluster", "server", "gateway", "cli" -> "node/" + name;
             case "mapping", "ingest", "backup" -> "tools/" + name;
             case "node" -> "node/runtime";
             case "testbed", "chaos" -> "benchmarks/" + name;

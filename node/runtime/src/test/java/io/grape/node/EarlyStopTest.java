@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.platform.JavaCommand;
+import io.grape.query.StorageColumns;
 import io.grape.store.CollectionStores;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.capacity.WorkloadMonitor;
-import io.grape.store.catalog.WireConversions;
 import io.grape.store.config.IndexSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class EarlyStopTest {
             stores.start();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 stores.factoryFor(1)
-                        .create(1, WireConversions.columns(CollectionSchema.of(2, Metric.DOT)))
+                        .create(1, StorageColumns.columns(CollectionSchema.of(2, Metric.DOT)))
                         .close();
                 System.out.println(STORE_CREATED);
             }));

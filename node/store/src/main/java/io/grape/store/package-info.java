@@ -7,7 +7,7 @@
  * <ul>
  *   <li>A write passes {@code admission}, then the log, {@code state}, {@code deduplication} and {@code apply}. Start
  *       with {@link io.grape.store.apply.DataStateMachine}.
- *   <li>A read passes {@code query} and {@code stage}. Start with {@link io.grape.store.query.QueryPool}.
+ *   <li>A read passes {@code query}, which calls the query engine. Start with {@link io.grape.store.query.QueryPool}.
  *   <li>The files are maintained by {@code checkpoint}, {@code snapshot}, {@code compaction} and {@code recovery}.
  *       Start with {@link io.grape.store.replica.GroupCheckpoints}.
  * </ul>

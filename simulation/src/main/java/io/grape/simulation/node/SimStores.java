@@ -1,9 +1,9 @@
 package io.grape.simulation.node;
 
+import io.grape.query.index.PayloadIndexer;
+import io.grape.query.index.StoreIndex;
 import io.grape.store.capacity.IndexingBackpressure;
 import io.grape.store.capacity.NodeBudget;
-import io.grape.store.index.PayloadIndexer;
-import io.grape.store.index.StoreIndex;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.StoreFactory;

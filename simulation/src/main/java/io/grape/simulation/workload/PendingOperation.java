@@ -2,7 +2,7 @@ package io.grape.simulation.workload;
 
 import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.PointCursor;
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;

@@ -1,10 +1,10 @@
 package io.grape.simulation.workload;
 
 import io.grape.client.internal.gather.SearchGather;
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.ReplyHandler;
-import io.grape.client.session.RequestSlot;
-import io.grape.client.session.SessionConfig;
+import io.grape.client.internal.session.ClientCore;
+import io.grape.client.internal.session.ReplyHandler;
+import io.grape.client.internal.session.RequestSlot;
+import io.grape.client.internal.session.SessionConfig;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;

@@ -2,8 +2,8 @@ package io.grape.simulation.workload;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.grape.client.session.ClientNetwork;
-import io.grape.client.session.NodeLink;
+import io.grape.client.internal.session.ClientNetwork;
+import io.grape.client.internal.session.NodeLink;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;

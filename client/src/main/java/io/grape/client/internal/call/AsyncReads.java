@@ -1,7 +1,7 @@
 package io.grape.client.internal.call;
 
 import io.grape.client.internal.routing.WaitingReads;
-import io.grape.client.session.ClientCore;
+import io.grape.client.internal.session.ClientCore;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.concurrent.CompletableFuture;

@@ -7,7 +7,7 @@ import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.ReplyDecoder.Listing;
 import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.session.RequestSlot;
+import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.ErrorCode;

@@ -8,7 +8,7 @@ import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.session.RequestSlot;
+import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;

@@ -1,7 +1,7 @@
 package io.grape.client.internal.call;
 
 import io.grape.client.collection.Consistency;
-import io.grape.client.session.RequestSlot;
+import io.grape.client.internal.session.RequestSlot;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.strict.SourceRequest;
 import java.util.function.LongConsumer;

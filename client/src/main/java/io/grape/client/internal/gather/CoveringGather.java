@@ -1,6 +1,6 @@
 package io.grape.client.internal.gather;
 
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;

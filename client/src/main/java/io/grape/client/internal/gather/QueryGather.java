@@ -1,6 +1,6 @@
 package io.grape.client.internal.gather;
 
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.shards.ShardCoverage;

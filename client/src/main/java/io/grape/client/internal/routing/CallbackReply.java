@@ -5,7 +5,7 @@ import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.PointCursor;
 import io.grape.client.callback.SearchCallback;
 import io.grape.client.callback.WriteCallback;
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;

@@ -2,7 +2,7 @@ package io.grape.client.internal.routing;
 
 import io.grape.client.collection.Position;
 import io.grape.client.collection.UpdateException;
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import java.util.ArrayList;

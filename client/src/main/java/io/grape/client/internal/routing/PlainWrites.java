@@ -4,7 +4,7 @@ import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.WriteResult;
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;

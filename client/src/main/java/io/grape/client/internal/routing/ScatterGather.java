@@ -1,8 +1,8 @@
 package io.grape.client.internal.routing;
 
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.ReplyHandler;
-import io.grape.client.session.RequestSlot;
+import io.grape.client.internal.session.ClientCore;
+import io.grape.client.internal.session.ReplyHandler;
+import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;

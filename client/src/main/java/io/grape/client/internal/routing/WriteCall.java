@@ -2,8 +2,8 @@ package io.grape.client.internal.routing;
 
 import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.WriteResult;
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.ReplyHandler;
+import io.grape.client.internal.session.ClientCore;
+import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;

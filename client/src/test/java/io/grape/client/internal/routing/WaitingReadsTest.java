@@ -2,10 +2,10 @@ package io.grape.client.internal.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.client.session.ClientCore;
-import io.grape.client.session.RequestSlot;
-import io.grape.client.session.SessionConfig;
-import io.grape.client.session.SimulatedCluster;
+import io.grape.client.internal.session.ClientCore;
+import io.grape.client.internal.session.RequestSlot;
+import io.grape.client.internal.session.SessionConfig;
+import io.grape.client.internal.session.SimulatedCluster;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.testing.Wait;

@@ -6,7 +6,7 @@ import io.grape.model.PointId;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
-import io.grape.store.filter.KeyedRows;
+import io.grape.query.filter.KeyedRows;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;

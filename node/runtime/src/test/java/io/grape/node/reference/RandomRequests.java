@@ -17,7 +17,7 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.WriteFilters;
-import io.grape.store.text.TextAnalyzer;
+import io.grape.query.text.TextAnalyzer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.grape.server.metrics;
 
+import io.grape.query.trace.RequestTracer;
 import io.grape.store.query.QueryCounters;
-import io.grape.store.trace.RequestTracer;
 import java.util.function.LongSupplier;
 
 /**

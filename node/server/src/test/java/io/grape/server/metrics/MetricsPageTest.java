@@ -2,6 +2,7 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.query.trace.RequestTracer;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import io.grape.shards.ShardGroup;
@@ -10,7 +11,6 @@ import io.grape.shards.health.Health;
 import io.grape.shards.health.ShardView;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.query.QueryCounters;
-import io.grape.store.trace.RequestTracer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Files;

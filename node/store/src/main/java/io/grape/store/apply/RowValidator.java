@@ -8,7 +8,7 @@ import io.grape.model.Vector;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
-import io.grape.store.filter.KeyedRows;
+import io.grape.query.filter.KeyedRows;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Datatype;
 import io.grape.vectors.model.Row;

@@ -6,11 +6,11 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
+import io.grape.query.update.PointDraft;
 import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.state.WriteLimits;
 import io.grape.store.storage.CollectionStore;
-import io.grape.store.update.PointDraft;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,10 +2,10 @@ package io.grape.store.apply;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.query.update.PointDraft;
 import io.grape.store.catalog.Collection;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.storage.CollectionStore;
-import io.grape.store.update.PointDraft;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 

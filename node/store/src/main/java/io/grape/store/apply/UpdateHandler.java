@@ -9,14 +9,14 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.model.log.UpdateReader;
+import io.grape.query.trace.RequestTrace;
+import io.grape.query.update.CompiledBatch;
+import io.grape.query.update.PointDraft;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.request.Rejections;
 import io.grape.store.state.WriteHandler;
 import io.grape.store.state.WriteLimits;
-import io.grape.store.trace.RequestTrace;
-import io.grape.store.update.CompiledBatch;
-import io.grape.store.update.PointDraft;
 import java.util.BitSet;
 import org.agrona.concurrent.UnsafeBuffer;
 

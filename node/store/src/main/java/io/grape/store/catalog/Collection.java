@@ -4,6 +4,7 @@ import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
+import io.grape.query.StorageColumns;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ public final class Collection extends CollectionDescriptor {
         this.store = store;
         VectorColumn vector = definition.schema().denseDefault();
         this.defaultVector = vector;
-        this.defaultColumn = vector == null ? null : WireConversions.column(vector);
+        this.defaultColumn = vector == null ? null : StorageColumns.column(vector);
         this.nameHashes = LongStream.concat(
                         LongStream.of(0), definition.names().stream().mapToLong(Names::hash))
                 .map(hash -> StrictMode.requestHash(hash, definition.schema()))

@@ -3,6 +3,7 @@ package io.grape.store.catalog;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.query.StorageColumns;
 import io.grape.vectors.model.Column;
 import java.util.List;
 
@@ -15,7 +16,7 @@ public sealed class CollectionDescriptor permits Collection {
     /** Creates the descriptor of a committed definition. */
     public CollectionDescriptor(CollectionDefinition definition) {
         this.definition = definition;
-        this.columns = WireConversions.columns(definition.schema());
+        this.columns = StorageColumns.columns(definition.schema());
         this.encodedDefinition = CatalogCodec.encodeDefinition(definition);
     }
 

@@ -3,7 +3,7 @@ package io.grape.store.query;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.store.trace.RequestTrace;
+import io.grape.query.trace.RequestTrace;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;

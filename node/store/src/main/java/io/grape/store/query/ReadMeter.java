@@ -1,6 +1,6 @@
 package io.grape.store.query;
 
-import io.grape.store.trace.RequestTrace;
+import io.grape.query.trace.RequestTrace;
 import io.grape.vectors.query.WorkMeter;
 
 /** The work meter that a {@link QueryWorker} gives to a handler. */

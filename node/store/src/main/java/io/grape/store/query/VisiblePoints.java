@@ -1,9 +1,9 @@
 package io.grape.store.query;
 
 import io.grape.model.schema.Sharding;
+import io.grape.query.index.HiddenShards;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.Collection;
-import io.grape.store.index.HiddenShards;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.ownership.ReadableShards;
 import io.grape.store.state.StateMachine;

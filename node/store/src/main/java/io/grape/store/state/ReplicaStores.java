@@ -2,11 +2,11 @@ package io.grape.store.state;
 
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.platform.HotPath;
+import io.grape.query.StorageColumns;
 import io.grape.store.backup.BackupPins;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
-import io.grape.store.catalog.WireConversions;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.CompactionRequests;
 import io.grape.store.storage.StagingStores;
@@ -128,7 +128,7 @@ public final class ReplicaStores {
 
     private Collection createOrAlter(CollectionDefinition definition) {
         Collection existing = collections.byId(definition.id());
-        List<Column> columns = WireConversions.columns(definition.schema());
+        List<Column> columns = StorageColumns.columns(definition.schema());
         if (existing != null && !existing.columns().equals(columns)) {
             existing.store().setColumns(columns);
         }

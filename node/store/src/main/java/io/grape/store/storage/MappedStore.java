@@ -2,10 +2,10 @@ package io.grape.store.storage;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.query.index.StoreIndex;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.capacity.IndexingBackpressure;
 import io.grape.store.capacity.NodeBudget;
-import io.grape.store.index.StoreIndex;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.ShardRowIndex;

@@ -2,16 +2,16 @@ package io.grape.store.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.testing.GoldenFiles;
+import io.grape.query.filter.CompiledFilter;
+import io.grape.query.filter.FieldValues;
+import io.grape.query.filter.ValueRules;
+import io.grape.query.text.Bm25Embedder;
+import io.grape.query.update.CompiledBatch;
+import io.grape.query.update.PointDraft;
 import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.filter.CompiledFilter;
-import io.grape.store.filter.FieldValues;
-import io.grape.store.filter.ValueRules;
 import io.grape.store.state.StateCodec;
-import io.grape.store.testing.GoldenFiles;
-import io.grape.store.text.Bm25Embedder;
-import io.grape.store.update.CompiledBatch;
-import io.grape.store.update.PointDraft;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.grape.store.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.store.testing.GoldenFiles;
+import io.grape.platform.testing.GoldenFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,12 +7,12 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
+import io.grape.query.StorageColumns;
 import io.grape.shards.ShardHash;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
-import io.grape.store.catalog.WireConversions;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
@@ -212,7 +212,7 @@ class ShardRowCounterTest {
         assertCounts(count());
         MappedStore compacted = new MappedStore(PointStore.open(PointStoreConfig.of(
                 directory.resolve("renewed"),
-                List.of(Column.dense(0, 2, WireConversions.metric(Metric.DOT))),
+                List.of(Column.dense(0, 2, StorageColumns.metric(Metric.DOT))),
                 1L << 30)));
         UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
         vector.putFloat(0, 5, ByteOrder.LITTLE_ENDIAN);

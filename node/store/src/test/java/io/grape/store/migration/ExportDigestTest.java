@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
+import io.grape.query.StorageColumns;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
-import io.grape.store.catalog.WireConversions;
 import io.grape.store.storage.MappedStore;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExportDigestTest {
     private static final ShardScope SCOPE = new ShardScope(1, 2);
     private static final CollectionDefinition DEFINITION = CollectionDefinition.of(1, "points", 1, Metric.DOT);
-    private static final List<Column> COLUMNS = WireConversions.columns(DEFINITION.schema());
+    private static final List<Column> COLUMNS = StorageColumns.columns(DEFINITION.schema());
 
     private final Random random = new Random(1);
     private MappedStore store;

@@ -1,0 +1,446 @@
+package io.grape.client.internal.session;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.LoadShedder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardTable;
+import io.grape.transport.driver.WakeableIdleStrategy;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The interface between application threads and the polling thread. A caller acquires a {@link RequestSlot}, encodes
+ * a request into it and submits it.
+ *
+ * <p>The polling thread fills in the session id, correlation id, client id, sequence number and acknowledged sequence
+ * number before sending. Thread-safe unless noted otherwise.
+ */
+public final class ClientCore implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientCore.class);
+    private static final int CLOSE_RETRY_MS = 5_000;
+    /** The maximum time for which a new request yields to retries that are waiting for slots. */
+    private static final long MAX_YIELD_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long YIELD_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final SessionConfig config;
+    private volatile boolean bulkLoad;
+    private final NanoClock clock;
+    private final RequestPool pool;
+    private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions;
+    private final RetryQueue retryQueue = new RetryQueue();
+    private final ClientView view = new ClientView();
+    private final LeaderCache leaders = new LeaderCache();
+    private final WriteWindow window;
+    private final SlotRouter slotRouter = new SlotRouter();
+    private final SessionPool sessions;
+    private final RequestTracker requests;
+    private final ReplyAdapter replies;
+    private final ClientNetwork network;
+    private final ClientAgent agent;
+    private final AgentRunner runner;
+    private final IdleStrategy idle;
+    private final AtomicInteger waitingRetries = new AtomicInteger();
+
+    /**
+     * Creates a core without starting its polling thread.
+     *
+     * @param config session settings
+     * @param network the transport, which is closed with this core
+     * @param clock monotonic clock
+     * @param idle idle strategy of the polling thread
+     * @param correlationSeed random value that keeps correlation ids distinct from those of other instances
+     */
+    public ClientCore(
+            SessionConfig config, ClientNetwork network, NanoClock clock, IdleStrategy idle, long correlationSeed) {
+        this.config = config;
+        this.clock = clock;
+        this.idle = idle;
+        pool = new RequestPool(config.maxInFlight());
+        submissions = new ManyToOneConcurrentArrayQueue<>(Math.max(2, config.maxInFlight()));
+        window = new WriteWindow(config.firstSequence());
+        this.network = network;
+        CorrelationIds correlationIds = new CorrelationIds(correlationSeed);
+        sessions = new SessionPool(config, network, correlationIds, view, leaders);
+        requests = new RequestTracker(config, pool, sessions, correlationIds, window, slotRouter);
+        replies = new ReplyAdapter(sessions, requests);
+        agent = new ClientAgent(network, clock, submissions, retryQueue, pool, sessions, requests, replies, view);
+        runner = new AgentRunner(
+                idle,
+                failure -> LOG.error("Error on the client polling thread: {}", failure.getMessage(), failure),
+                null,
+                agent);
+    }
+
+    /** See {@link io.grape.client.GrapeClient#failWithoutQuorum}. */
+    public void failWithoutQuorum(IntFunction<@Nullable String> reasonByGroup) {
+        requests.missingQuorum(reasonByGroup);
+    }
+
+    /** Starts the polling thread. */
+    public void start() {
+        AgentRunner.startOnThread(runner, task -> {
+            Thread thread = new Thread(task, "grape-client");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    /**
+     * Runs one duty cycle on the calling thread. A single-threaded owner calls this repeatedly instead of
+     * {@link #start}.
+     *
+     * @return the amount of work done
+     */
+    public int doWork() {
+        return agent.doWork();
+    }
+
+    /**
+     * Waits until the first session is open and a shard table has been received.
+     *
+     * @param timeoutNs maximum time to wait
+     * @throws GrapeException with {@code TIMED_OUT}, or with the node's error code if it rejects the session
+     *     permanently
+     */
+    public void awaitSession(long timeoutNs) {
+        long deadlineNs = System.nanoTime() + timeoutNs;
+        try {
+            view.firstSession.get(timeoutNs, TimeUnit.NANOSECONDS);
+            view.firstTable.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException timeout) {
+            throw new GrapeException(
+                    ErrorCode.TIMED_OUT,
+                    "no node responded at " + config.endpoints()
+                            + "; check that the nodes are running and that UDP traffic is allowed in both directions",
+                    timeout);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while connecting", interrupted);
+        } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof GrapeException cause) {
+                throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);
+            }
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    /**
+     * Acquires a request slot, waiting if none is free.
+     *
+     * @param timeoutNs maximum time to wait; ignored on the polling thread, which never waits
+     * @return a slot that the caller must submit or {@link #abandon}
+     * @throws GrapeException with {@code BACK_PRESSURE} if the wait times out, or {@code CLIENT_CLOSED}
+     */
+    @HotPath
+    public RequestSlot acquire(long timeoutNs) {
+        checkOpen();
+        RequestSlot slot;
+        try {
+            slot = pool.acquire(isPollingThread() ? 0 : timeoutNs);
+        } catch (InterruptedException interrupted) {
+            throw interrupted(interrupted);
+        }
+        if (slot == null) {
+            throw backPressure();
+        }
+        return slot;
+    }
+
+    /** Acquires a request slot without waiting, or returns null if none is free. */
+    public @Nullable RequestSlot tryAcquire() {
+        checkOpen();
+        try {
+            return pool.acquire(0);
+        } catch (InterruptedException interrupted) {
+            throw interrupted(interrupted);
+        }
+    }
+
+    /** Fills {@code out} with {@code count} slots without waiting. Acquires none, and returns false, if too few are free. */
+    @HotPath
+    public boolean tryAcquire(RequestSlot[] out, int count) {
+        checkOpen();
+        return pool.tryAcquire(out, count);
+    }
+
+    private static GrapeException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new GrapeException(
+                ErrorCode.BACK_PRESSURE, "interrupted while waiting for a request slot; nothing was sent", cause);
+    }
+
+    private GrapeException backPressure() {
+        return new GrapeException(
+                ErrorCode.BACK_PRESSURE,
+                "all " + config.maxInFlight()
+                        + " request slots are in use, so nothing was sent; retry later or increase maxInFlight");
+    }
+
+    /** Returns whether the client was closed or has lost its media driver. */
+    public boolean isClosed() {
+        return isStopped() || network.isFailed();
+    }
+
+    private boolean isStopped() {
+        return view.isTerminated() || runner.isClosed();
+    }
+
+    private void checkOpen() {
+        if (isStopped()) {
+            throw new GrapeException(ErrorCode.CLIENT_CLOSED, "the client is closed");
+        }
+    }
+
+    /** Returns whether no request or retry is pending, and the client connected at least one second ago. */
+    public boolean isIdle() {
+        return agent.isIdle();
+    }
+
+    /** Releases a slot that was not submitted. */
+    public void abandon(RequestSlot slot) {
+        pool.release(slot);
+    }
+
+    /**
+     * Submits a request for the metadata group, transferring ownership of the slot to the polling thread.
+     *
+     * @param slot the slot that contains the encoded request
+     * @param length request length in bytes
+     * @param isWrite whether the request needs a client id and sequence number
+     * @param target a node id, or one of the targets that {@link RequestSlot} defines
+     * @param handler receives the outcome
+     * @param timeoutNs time until the request's deadline
+     */
+    @HotPath
+    public void submit(
+            RequestSlot slot, int length, boolean isWrite, int target, ReplyHandler handler, long timeoutNs) {
+        submit(slot, length, isWrite, target, LeaderCache.METADATA_GROUP, handler, timeoutNs);
+    }
+
+    /**
+     * Submits a request for the given group.
+     *
+     * @see #submit(RequestSlot, int, boolean, int, ReplyHandler, long)
+     */
+    @HotPath
+    public void submit(
+            RequestSlot slot,
+            int length,
+            boolean isWrite,
+            int target,
+            int groupId,
+            ReplyHandler handler,
+            long timeoutNs) {
+        slot.init(length, isWrite, target, groupId, handler, clock.nanoTime() + timeoutNs);
+        enqueue(slot);
+    }
+
+    /**
+     * Submits a write with a caller-assigned sequence number to the group's leader.
+     *
+     * @param sequence must be greater than all earlier sequence numbers
+     */
+    public void submitWrite(
+            RequestSlot slot, int length, int groupId, long sequence, ReplyHandler handler, long timeoutNs) {
+        if (config.isShared()) {
+            abandon(slot);
+            throw new IllegalStateException(
+                    "a shared client assigns sequence numbers itself; use a client of your own");
+        }
+        slot.init(length, true, RequestSlot.LEADER, groupId, handler, clock.nanoTime() + timeoutNs);
+        slot.sequence = sequence;
+        enqueue(slot);
+    }
+
+    @HotPath
+    private void enqueue(RequestSlot slot) {
+        if (!submissions.offer(slot)) {
+            throw moreSubmissionsThanSlots();
+        }
+        wakeAgent();
+    }
+
+    @HotPath
+    private void wakeAgent() {
+        if (view.isTerminated()) {
+            agent.drainAfterClose();
+            return;
+        }
+        if (idle instanceof WakeableIdleStrategy wakeable) {
+            wakeable.wake();
+        } else if (runner.thread() != null) {
+            LockSupport.unpark(runner.thread());
+        }
+    }
+
+    /** Returns the current time, in nanoseconds, of the clock used for deadlines. */
+    public long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    /**
+     * Runs a task on the polling thread after a delay. If the client is closed, the task runs immediately on the
+     * calling thread.
+     */
+    public void schedule(long delayNs, Runnable task) {
+        retryQueue.add(clock.nanoTime() + delayNs, task);
+        wakeAgent();
+    }
+
+    /**
+     * Adjusts the number of retries that are waiting for slots: 1 when a retry starts waiting, and -1 when it stops.
+     */
+    public void addWaitingRetries(int delta) {
+        waitingRetries.addAndGet(delta);
+    }
+
+    /**
+     * Blocks for a bounded time while retries are waiting for slots. A retry needs several slots at once, and would
+     * starve if new requests took each slot as it became free. Does nothing on the polling thread.
+     */
+    public void yieldToRetries() {
+        long startNs = clock.nanoTime();
+        while (waitingRetries.get() > 0
+                && !isPollingThread()
+                && !Thread.currentThread().isInterrupted()
+                && clock.nanoTime() - startNs < MAX_YIELD_NS) {
+            LockSupport.parkNanos(YIELD_POLL_INTERVAL_NS);
+        }
+    }
+
+    /** Returns whether to reject a new read of several groups because nodes are shedding this client's reads. */
+    @HotPath
+    public boolean shouldWithholdRead() {
+        return pool.inUse() > LoadShedder.SHORT_QUEUE && requests.retryBudget().shouldWithhold(clock.nanoTime());
+    }
+
+    /** Requests a newer shard table from all nodes. Must be called on the polling thread. */
+    public void requestRoutes() {
+        sessions.requestRoutesFromAll();
+    }
+
+    /** Returns whether the current thread is the polling thread, on which blocking calls would deadlock. */
+    public boolean isPollingThread() {
+        return Thread.currentThread() == runner.thread();
+    }
+
+    /** Returns the total number of request slots. */
+    public int maxInFlight() {
+        return config.maxInFlight();
+    }
+
+    /** Sets whether writes are exempt from indexing back-pressure. */
+    public void setBulkLoad(boolean value) {
+        bulkLoad = value;
+    }
+
+    /** Returns whether writes are exempt from indexing back-pressure. */
+    public boolean isBulkLoad() {
+        return bulkLoad;
+    }
+
+    /** Returns the maximum request size that the cluster accepts, in bytes. */
+    public int maxMessageLength() {
+        return view.maxMessageLength();
+    }
+
+    /** Returns the maximum number of points per write. */
+    public int maxBatchPoints() {
+        return view.maxBatchPoints();
+    }
+
+    /** Returns the latest known shard table, or null if none has been received. */
+    public @Nullable ShardTable table() {
+        return view.table();
+    }
+
+    /** Returns the last known address of each member, by node id. */
+    public Map<Integer, String> memberEndpoints() {
+        return view.memberEndpoints();
+    }
+
+    /** Returns the last known member ids, in ascending order. */
+    public List<Integer> memberIds() {
+        return view.memberIds();
+    }
+
+    /** Returns the metadata group's last known leader, or -1. */
+    public int leaderNodeId() {
+        return leaders.metadataNodeId();
+    }
+
+    /**
+     * Returns the id of the metadata group's leader, or of the pinned node, if a session with it is open; otherwise
+     * -1.
+     */
+    public int connectedNodeId() {
+        return view.connectedNodeId();
+    }
+
+    /** Returns the highest sequence number assigned, or the first sequence number minus one if there is none. */
+    public long lastSequence() {
+        return window.lastSequence();
+    }
+
+    /**
+     * Limits the sequence number up to which nodes may discard deduplication records.
+     *
+     * @param sequence at least the first sequence number minus one; must never decrease
+     */
+    public void acknowledgeThrough(long sequence) {
+        window.limitAcknowledgement(sequence);
+    }
+
+    /** Returns the number of request slots in use. */
+    public int inFlight() {
+        return pool.inUse();
+    }
+
+    /** Returns the total number of resends. */
+    public long resends() {
+        return requests.resends();
+    }
+
+    /** Returns the number of late or duplicate replies that were discarded. */
+    public long strayReplies() {
+        return requests.strayReplies();
+    }
+
+    /** Returns the number of malformed messages that were discarded. */
+    public long malformedReplies() {
+        return replies.malformedReplies();
+    }
+
+    private static IllegalStateException moreSubmissionsThanSlots() {
+        return new IllegalStateException("more submissions than slots");
+    }
+
+    /** Fails all in-flight requests with {@code CLIENT_CLOSED} and stops the polling thread. Idempotent. */
+    @Override
+    public void close() {
+        if (isPollingThread()) {
+            throw new IllegalStateException("a client cannot be closed by its own polling thread");
+        }
+        if (idle instanceof WakeableIdleStrategy wakeable) {
+            wakeable.disableDeepIdle();
+        }
+        runner.close(
+                CLOSE_RETRY_MS,
+                thread -> LOG.warn("Client polling thread has not stopped: state={}", thread.getState()));
+    }
+}

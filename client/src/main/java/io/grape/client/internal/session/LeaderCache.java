@@ -1,0 +1,49 @@
+package io.grape.client.internal.session;
+
+import org.agrona.collections.Int2ObjectHashMap;
+
+/** Caches the last known leader of each group. Used only by the polling thread, except for {@link #metadataNodeId}. */
+final class LeaderCache {
+    /** The id of the group that stores the collection catalog and the shard table. */
+    static final int METADATA_GROUP = 0;
+
+    private final LeaderTracker metadata = new LeaderTracker();
+    private final Int2ObjectHashMap<LeaderTracker> dataGroups = new Int2ObjectHashMap<>();
+
+    /** Returns a group's tracker, creating it on first use. */
+    LeaderTracker tracker(int groupId) {
+        if (groupId == METADATA_GROUP) {
+            return metadata;
+        }
+        LeaderTracker tracker = dataGroups.get(groupId);
+        return tracker == null ? add(groupId) : tracker;
+    }
+
+    private LeaderTracker add(int groupId) {
+        LeaderTracker tracker = new LeaderTracker();
+        dataGroups.put(groupId, tracker);
+        return tracker;
+    }
+
+    /** Returns the metadata group's leader, or -1. Thread-safe. */
+    int metadataNodeId() {
+        return metadata.nodeId();
+    }
+
+    /** Clears an unreachable node as the leader of all groups, and returns whether it led any. */
+    boolean invalidate(int nodeId) {
+        boolean changed = invalidate(metadata, nodeId);
+        for (LeaderTracker tracker : dataGroups.values()) {
+            changed |= invalidate(tracker, nodeId);
+        }
+        return changed;
+    }
+
+    private static boolean invalidate(LeaderTracker tracker, int nodeId) {
+        if (tracker.nodeId() != nodeId) {
+            return false;
+        }
+        tracker.invalidate();
+        return true;
+    }
+}

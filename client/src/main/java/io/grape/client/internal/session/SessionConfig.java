@@ -1,0 +1,65 @@
+package io.grape.client.internal.session;
+
+import java.util.List;
+
+/**
+ * Settings for the session layer.
+ *
+ * @param endpoints seed nodes as {@code host:port}
+ * @param clientId identity used to deduplicate writes
+ * @param firstSequence sequence number of the first write
+ * @param attemptTimeoutNs initial time to wait for a reply before resending
+ * @param maxInFlight number of request slots
+ * @param pinned whether to use only the first endpoint and ignore leader redirects
+ * @param credentials opaque bytes for the node's authenticator
+ * @param isShared whether each request has its own {@link Credential}, so that {@code credentials} only open sessions
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record SessionConfig(
+        List<String> endpoints,
+        long clientId,
+        long firstSequence,
+        long attemptTimeoutNs,
+        int maxInFlight,
+        boolean pinned,
+        byte[] credentials,
+        boolean isShared) {
+
+    /** Creates settings for sessions whose requests all have the same key. */
+    public SessionConfig(
+            List<String> endpoints,
+            long clientId,
+            long firstSequence,
+            long attemptTimeoutNs,
+            int maxInFlight,
+            boolean pinned,
+            byte[] credentials) {
+        this(endpoints, clientId, firstSequence, attemptTimeoutNs, maxInFlight, pinned, credentials, false);
+    }
+
+    /** Checks preconditions. User input should already have been validated by {@code ClientConfig}. */
+    public SessionConfig {
+        endpoints = List.copyOf(endpoints);
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("at least one endpoint is required");
+        }
+        if (maxInFlight < 1 || maxInFlight > WriteWindow.LENGTH) {
+            throw new IllegalArgumentException(
+                    "maxInFlight must be between 1 and " + WriteWindow.LENGTH + ", but was " + maxInFlight);
+        }
+        if (attemptTimeoutNs < 1 || firstSequence < 1) {
+            throw new IllegalArgumentException("attemptTimeoutNs and firstSequence must be positive, but were "
+                    + attemptTimeoutNs + " and " + firstSequence);
+        }
+    }
+
+    /** Returns whether reads should prefer the first endpoint, because it is the only one or uses shared memory. */
+    boolean prefersFirstEndpoint() {
+        return endpoints.size() == 1 || endpoints.getFirst().equals(ClientNetwork.IPC_ENDPOINT);
+    }
+
+    /** Returns whether a node may decide the client's cluster. A client of only its local node, such as a gateway, follows that. */
+    boolean mayBindThrough(String endpoint) {
+        return endpoint.equals(ClientNetwork.IPC_ENDPOINT) || !endpoints.equals(List.of(ClientNetwork.IPC_ENDPOINT));
+    }
+}

@@ -1,0 +1,166 @@
+package io.grape.client.internal.session;
+
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.codecs.sbe.WriteReplyDecoder;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.jspecify.annotations.Nullable;
+
+/** The client's session layer without a polling thread. Tests drive its duty cycle in virtual time. */
+final class SimulatedClient {
+    /** Records the outcome of one request. */
+    static final class Outcome implements ReplyHandler {
+        int completions;
+        long index = -1;
+        ErrorCode code = ErrorCode.OK;
+        String text = "";
+        boolean isCancelled;
+        Runnable onOutcome = () -> {};
+        boolean throwsOnCancellationCheck;
+
+        @Override
+        public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
+            completions++;
+            if (templateId == WriteReplyDecoder.TEMPLATE_ID) {
+                index = new WriteReplyDecoder()
+                        .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                        .index();
+            }
+            onOutcome.run();
+        }
+
+        @Override
+        public void onError(ErrorCode errorCode, String errorMessage) {
+            completions++;
+            code = errorCode;
+            text = errorMessage;
+            onOutcome.run();
+        }
+
+        @Override
+        public boolean isCancelled() {
+            if (throwsOnCancellationCheck) {
+                throw new IllegalStateException("callback failure");
+            }
+            return isCancelled;
+        }
+
+        boolean isDone() {
+            return completions > 0;
+        }
+
+        boolean isSuccess() {
+            return completions > 0 && code == ErrorCode.OK;
+        }
+    }
+
+    static final long ATTEMPT_TIMEOUT_NS = 200_000_000;
+    private static final long CYCLE_NS = 100_000;
+
+    final SimulatedCluster cluster;
+    final RequestPool pool;
+    final WriteWindow window = new WriteWindow(1);
+    final LeaderCache leaders = new LeaderCache();
+    final LeaderTracker leader = leaders.tracker(LeaderCache.METADATA_GROUP);
+    final ClientView view = new ClientView();
+    final SessionPool sessions;
+    final RequestTracker requests;
+    final ReplyAdapter replies;
+    final ClientAgent agent;
+    int groupId = LeaderCache.METADATA_GROUP;
+    private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions =
+            new ManyToOneConcurrentArrayQueue<>(WriteWindow.LENGTH);
+
+    SimulatedClient(SimulatedCluster cluster, int maxInFlight, boolean pinned) {
+        this(
+                cluster,
+                new SessionConfig(List.of("node1:9000"), 99, 1, ATTEMPT_TIMEOUT_NS, maxInFlight, pinned, new byte[0]));
+    }
+
+    SimulatedClient(SimulatedCluster cluster, SessionConfig config) {
+        this.cluster = cluster;
+        pool = new RequestPool(config.maxInFlight());
+        CorrelationIds ids = new CorrelationIds(12345);
+        sessions = new SessionPool(config, cluster, ids, view, leaders);
+        requests = new RequestTracker(config, pool, sessions, ids, window, new SlotRouter());
+        replies = new ReplyAdapter(sessions, requests);
+        agent = new ClientAgent(
+                cluster, () -> cluster.nowNs, submissions, new RetryQueue(), pool, sessions, requests, replies, view);
+    }
+
+    /** Submits a write, or returns null if no slot is free. */
+    @Nullable
+    Outcome write(long id, long timeoutNs) {
+        RequestSlot slot = acquire();
+        if (slot == null) {
+            return null;
+        }
+        UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder());
+        upsert.tableEpoch(0).collectionId(1).dimension(1);
+        upsert.pointsCount(1)
+                .next()
+                .payloadLength(0)
+                .expectedVersion(UpsertEncoder.PointsEncoder.expectedVersionNullValue())
+                .id()
+                .high(0)
+                .low(id);
+        upsert.putVectors(new byte[] {1, 2, 3, 4}, 0, 4).putPayloads(new byte[0], 0, 0);
+        Outcome outcome = new Outcome();
+        submit(slot, upsert.limit(), true, RequestSlot.LEADER, outcome, timeoutNs);
+        return outcome;
+    }
+
+    /** Submits a read, or returns null if no slot is free. */
+    @Nullable
+    Outcome read(int target, long timeoutNs) {
+        RequestSlot slot = acquire();
+        if (slot == null) {
+            return null;
+        }
+        SearchEncoder search = new SearchEncoder().wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder());
+        search.minPosition(0).collectionId(1).k(1).consistency(io.grape.codecs.sbe.Consistency.LINEARIZABLE);
+        search.exact(BooleanType.FALSE).ef(0).scoreLimit(Float.NaN);
+        search.putVector(new byte[] {1, 2, 3, 4}, 0, 4);
+        Outcome outcome = new Outcome();
+        submit(slot, search.limit(), false, target, outcome, timeoutNs);
+        return outcome;
+    }
+
+    private @Nullable RequestSlot acquire() {
+        try {
+            return pool.acquire(0);
+        } catch (InterruptedException interrupted) {
+            throw new IllegalStateException(interrupted);
+        }
+    }
+
+    private void submit(RequestSlot slot, int length, boolean isWrite, int target, Outcome outcome, long timeoutNs) {
+        Runnable recordSequence = () -> {
+            if (slot.sequence != 0) {
+                cluster.completedSequences.add(slot.sequence);
+            }
+        };
+        outcome.onOutcome = recordSequence;
+        slot.init(length, isWrite, target, groupId, outcome, cluster.nowNs + timeoutNs);
+        submissions.offer(slot);
+    }
+
+    /** Runs duty cycles for the given duration of virtual time. */
+    void run(long durationNs) {
+        long endNs = cluster.nowNs + durationNs;
+        while (cluster.nowNs < endNs) {
+            cycle();
+        }
+    }
+
+    void cycle() {
+        cluster.nowNs += CYCLE_NS;
+        agent.doWork();
+    }
+}

@@ -1,0 +1,122 @@
+package io.grape.query.index;
+
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.IndexType;
+import io.grape.query.filter.GeoShape;
+import io.grape.query.filter.ValueRules;
+import io.grape.query.text.TextAnalyzer;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Answers conditions on one indexed field, for the rows of an index snapshot. */
+final class ConditionLookup {
+    private final IndexView view;
+    private final IndexedField field;
+    private final FieldPostings postings;
+
+    ConditionLookup(IndexView view, IndexedField field) {
+        this.view = view;
+        this.field = field;
+        this.postings = new FieldPostings(view, field.name());
+    }
+
+    /** Returns bounds on the matching rows, or null if this type of index does not support the condition. */
+    @Nullable
+    Matches find(Filter.OnField condition) throws IOException {
+        return view.cached(field.name(), condition, () -> findUncached(condition));
+    }
+
+    @Nullable
+    Matches findUncached(Filter.OnField condition) throws IOException {
+        Matches matches = lookUp(condition);
+        return matches == null ? null : matches.recheck(postings.flagged(Flag.RECHECK));
+    }
+
+    private @Nullable Matches lookUp(Filter.OnField condition) throws IOException {
+        IndexType type = field.type();
+        return switch (condition) {
+            case Filter.Match match -> anyOf(List.of(match.value()));
+            case Filter.MatchAny any -> anyOf(any.values());
+            case Filter.MatchExcept except -> except(except.values());
+            case Filter.MatchPrefix prefix
+            when field.hasKeywords() -> terms(List.of(prefix.prefix()), true).recheck(postings.flagged(Flag.RESPELLED));
+            case Filter.MatchText text when type == IndexType.TEXT -> text(text);
+            case Filter.Range range
+            when type == IndexType.INTEGER || type == IndexType.FLOAT ->
+                Matches.exactly(postings.range(KeyRange.ofNumbers(range.bounds())));
+            case Filter.DatetimeRange range
+            when type == IndexType.DATETIME -> Matches.exactly(postings.range(KeyRange.ofDatetimes(range.bounds())));
+            case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _
+            when type == IndexType.GEO -> Matches.exactly(postings.inside(GeoShape.of(condition)));
+            case Filter.IsEmpty _ -> Matches.exactly(postings.flagged(Flag.EMPTY));
+            case Filter.IsNull isNull ->
+                Matches.exactly(postings.flagged(isNull.inArrays() ? Flag.CONTAINS_NULL : Flag.NULL));
+            default -> null;
+        };
+    }
+
+    private @Nullable Matches anyOf(List<Object> values) throws IOException {
+        if (values.isEmpty()) {
+            return Matches.exactly(new RoaringBitmap());
+        }
+        if (values.getFirst() instanceof String) {
+            ValueRules rules = field.type() == IndexType.UUID ? ValueRules.UUIDS : ValueRules.EXACT;
+            return field.hasKeywords()
+                    ? terms(
+                            values.stream()
+                                    .map(rules::operandKey)
+                                    .map(String.class::cast)
+                                    .toList(),
+                            false)
+                    : null;
+        }
+        boolean isIndexed = values.getFirst() instanceof Boolean
+                ? field.type() == IndexType.BOOL
+                : field.type() == IndexType.INTEGER || field.type() == IndexType.FLOAT;
+        return isIndexed
+                ? Matches.exactly(postings.keys(values.stream()
+                        .map(IndexedField::number)
+                        .map(NumberKey::of)
+                        .sorted()
+                        .toArray(NumberKey[]::new)))
+                : null;
+    }
+
+    /** For a row with exactly one value, this condition is the negation of {@link #anyOf}. */
+    private @Nullable Matches except(List<Object> values) throws IOException {
+        Matches listed = anyOf(values);
+        if (listed == null) {
+            return null;
+        }
+        RoaringBitmap nonEmpty = RoaringBitmap.andNot(view.indexedRows(), postings.flagged(Flag.EMPTY));
+        return listed.recheck(postings.flagged(Flag.NOT_SINGLE)).complementIn(nonEmpty);
+    }
+
+    private Matches text(Filter.MatchText text) throws IOException {
+        TextAnalyzer analyzer = new TextAnalyzer(field.analysis());
+        List<String> tokens = analyzer.conditionTokens(text);
+        boolean needsStopwords = analyzer.unfinishedStopword(text.text(), tokens) != null;
+        if (text.mode() == Filter.TextMode.ANY || (tokens.size() <= 1 && !needsStopwords)) {
+            return terms(tokens, analyzer.matchesPrefixes());
+        }
+        Matches all = Matches.exactly(view.indexedRows());
+        for (String token : new HashSet<>(tokens)) {
+            if (!all.possible().isEmpty()) {
+                all = all.and(terms(List.of(token), analyzer.matchesPrefixes()));
+            }
+        }
+        // The index has neither positions nor stop words, so the evaluator checks those.
+        return text.mode() == Filter.TextMode.PHRASE || needsStopwords ? Matches.among(all.possible()) : all;
+    }
+
+    private Matches terms(List<String> strings, boolean prefixes) throws IOException {
+        return strings.stream().allMatch(IndexedField::isTerm)
+                ? Matches.exactly(postings.terms(
+                        strings.stream().distinct().map(BytesRef::new).toList(), prefixes))
+                : Matches.among(view.indexedRows());
+    }
+}

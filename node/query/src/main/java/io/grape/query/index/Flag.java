@@ -1,0 +1,28 @@
+package io.grape.query.index;
+
+import org.apache.lucene.util.BytesRef;
+
+/** A property of a row's values in one field. A row with a single value of the indexed type has no flags. */
+enum Flag {
+    /** No value has the indexed type. */
+    MISSING,
+    /** The field is absent, null or an empty array. */
+    EMPTY,
+    /** Some value is null. */
+    NULL,
+    /** Some value or array element is null. */
+    CONTAINS_NULL,
+    /** The number of non-null values and array elements is not one. */
+    NOT_SINGLE,
+    /** Some UUID is not spelled like its term, so prefix conditions must read the payload. */
+    RESPELLED,
+    /** The index cannot represent some value, so conditions on this field must read the payload. */
+    RECHECK;
+
+    /** The Lucene field that holds all flags. */
+    static final String FIELD = "flags";
+
+    BytesRef term(String fieldName) {
+        return new BytesRef(fieldName + ":" + name());
+    }
+}

@@ -1,0 +1,141 @@
+package io.grape.query.index;
+
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import java.io.IOException;
+import java.util.function.IntConsumer;
+import org.apache.lucene.document.IntPoint;
+import org.apache.lucene.index.DocValues;
+import org.apache.lucene.index.LeafReader;
+import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.search.IndexSearcher;
+import org.apache.lucene.search.ScoreMode;
+import org.apache.lucene.search.Scorer;
+import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.FixedBitSet;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Reads one Lucene segment in terms of row numbers. Thread-safe.
+ *
+ * @param firstRow the row of document 0 if the documents are consecutive rows, as after a bulk load; otherwise -1
+ */
+record IndexSegment(LeafReader reader, int firstRow) {
+    /** Cost of visiting one document, in the units of a work meter. */
+    static final int DOCUMENT_COST = 64;
+
+    /** Cost of finding one term or tree node. */
+    static final int SEEK_COST = 4096;
+
+    private static final int CHARGE_INTERVAL = 1024;
+
+    /** Maps documents, in any order, to rows. Not thread-safe. */
+    final class RowLookup {
+        private final @Nullable Bits live = reader.getLiveDocs();
+        private @Nullable NumericDocValues rows;
+
+        /** Returns the row of a document, or {@link StoreView#NO_ROW} if the document is deleted. */
+        int row(int doc) throws IOException {
+            if (live != null && !live.get(doc)) {
+                return StoreView.NO_ROW;
+            }
+            if (firstRow >= 0) {
+                return firstRow + doc;
+            }
+            if (rows == null || rows.docID() > doc) {
+                rows = DocValues.getNumeric(reader, DocumentBuilder.ROW);
+            }
+            return rows.advanceExact(doc) ? (int) rows.longValue() : StoreView.NO_ROW;
+        }
+    }
+
+    static IndexSegment of(LeafReader reader) throws IOException {
+        NumericDocValues rows = DocValues.getNumeric(reader, DocumentBuilder.ROW);
+        int first = rows.advanceExact(0) ? (int) rows.longValue() : -1;
+        for (int doc = 1; doc < reader.maxDoc(); doc++) {
+            if (!rows.advanceExact(doc) || rows.longValue() != (long) first + doc) {
+                return new IndexSegment(reader, -1);
+            }
+        }
+        return new IndexSegment(reader, first);
+    }
+
+    RowLookup rowLookup() {
+        return new RowLookup();
+    }
+
+    TermsEnum terms(String field) throws IOException {
+        return Terms.getTerms(reader, field).iterator();
+    }
+
+    /** Returns true only if every document is live and its row is in {@code rows}. */
+    boolean isWithin(RoaringBitmap rows) {
+        return firstRow >= 0 && !reader.hasDeletions() && rows.contains(firstRow, (long) firstRow + reader.maxDoc());
+    }
+
+    /** Returns the live documents except those of the given rows, or null if that is every document. */
+    @Nullable
+    FixedBitSet liveDocsExcept(RoaringBitmap rows) throws IOException {
+        RoaringBitmap excluded = firstRow < 0 ? rows : rows.selectRange(firstRow, (long) firstRow + reader.maxDoc());
+        Bits live = reader.getLiveDocs();
+        if (live == null && excluded.isEmpty()) {
+            return null;
+        }
+        FixedBitSet docs = new FixedBitSet(reader.maxDoc());
+        docs.set(0, docs.length());
+        if (live != null) {
+            live.applyMask(docs, 0);
+        }
+        if (firstRow >= 0) {
+            excluded.forEach((int row) -> docs.clear(row - firstRow));
+        } else if (!excluded.isEmpty()) {
+            Scorer matches = IntPoint.newSetQuery(DocumentBuilder.ROW, excluded.toArray())
+                    .createWeight(new IndexSearcher(reader), ScoreMode.COMPLETE_NO_SCORES, 1)
+                    .scorer(reader.getContext());
+            if (matches != null) {
+                docs.andNot(matches.iterator());
+            }
+        }
+        return docs;
+    }
+
+    /** Returns how many of {@code docs} have the current term. Lucene copies dense postings a word at a time. */
+    int countDocs(TermsEnum term, FixedBitSet docs, WorkMeter meter) throws IOException {
+        meter.charge((long) term.docFreq() * Long.BYTES + docs.length() / Byte.SIZE);
+        FixedBitSet postings = new FixedBitSet(docs.length());
+        postings.or(term.postings(null, PostingsEnum.NONE));
+        return (int) FixedBitSet.intersectionCount(postings, docs);
+    }
+
+    /** Passes the rows of the live documents to an action. */
+    void forEachRow(DocIdSetIterator docs, WorkMeter meter, IntConsumer action) throws IOException {
+        RowLookup lookup = rowLookup();
+        long visited = 0;
+        for (int doc = docs.nextDoc(); doc != DocIdSetIterator.NO_MORE_DOCS; doc = docs.nextDoc()) {
+            int row = lookup.row(doc);
+            if (row != StoreView.NO_ROW) {
+                action.accept(row);
+            }
+            if (++visited % CHARGE_INTERVAL == 0) {
+                meter.charge((long) CHARGE_INTERVAL * DOCUMENT_COST);
+            }
+        }
+        meter.charge(visited % CHARGE_INTERVAL * DOCUMENT_COST);
+    }
+
+    /** Returns how many of {@code rows} have the current term. */
+    int count(TermsEnum term, RoaringBitmap rows, WorkMeter meter) throws IOException {
+        meter.charge(SEEK_COST);
+        if (isWithin(rows)) {
+            return term.docFreq();
+        }
+        int[] count = {0};
+        forEachRow(term.postings(null, PostingsEnum.NONE), meter, row -> count[0] += rows.contains(row) ? 1 : 0);
+        return count[0];
+    }
+}

@@ -1,0 +1,151 @@
+package io.grape.query.index;
+
+import io.grape.model.PayloadPath;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.PayloadIndex;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Relates an index snapshot, if there is one, to a store view that is at least as recent. Every live row is either
+ * <em>current</em>, if the index describes it, or <em>stale</em>. Not thread-safe.
+ */
+final class IndexView {
+    private final StoreView store;
+    private final CollectionSchema schema;
+    private final WorkMeter meter;
+    private final @Nullable IndexSnapshot snapshot;
+    private final BitmapCache cache;
+    private @Nullable RoaringBitmap stale;
+
+    IndexView(
+            StoreView store,
+            CollectionSchema schema,
+            WorkMeter meter,
+            @Nullable IndexSnapshot snapshot,
+            BitmapCache cache) {
+        this.store = store;
+        this.schema = schema;
+        this.meter = meter;
+        this.snapshot = snapshot;
+        this.cache = cache;
+    }
+
+    /** Computes a result from the index. */
+    @FunctionalInterface
+    interface Lookup {
+        @Nullable
+        Matches run() throws IOException;
+    }
+
+    StoreView store() {
+        return store;
+    }
+
+    CollectionSchema schema() {
+        return schema;
+    }
+
+    WorkMeter meter() {
+        return meter;
+    }
+
+    IndexView withoutIndex() {
+        return withIndex(null);
+    }
+
+    IndexView withIndex(@Nullable IndexSnapshot other) {
+        return new IndexView(store, schema, meter, other, cache);
+    }
+
+    List<IndexSegment> segments() {
+        return snapshot == null ? List.of() : snapshot.segments();
+    }
+
+    /** Returns the field at a path, or null unless it is indexed as the schema defines it. */
+    @Nullable
+    IndexedField field(@Nullable PayloadPath path) {
+        if (snapshot == null || path == null) {
+            return null;
+        }
+        PayloadIndex index = schema.indexes().get(path);
+        IndexedField field = index == null ? null : snapshot.layout().fields().get(new FieldKey(path, index.type()));
+        return field != null && field.isDefinedBy(index) ? field : null;
+    }
+
+    boolean hasSparseColumn(int columnId) {
+        return snapshot != null && snapshot.layout().sparseColumns().contains(columnId);
+    }
+
+    /** Returns all row numbers, including those that are not live. */
+    RoaringBitmap allRows() {
+        return RoaringBitmap.bitmapOfRange(0, store.rowCount());
+    }
+
+    /** Returns the rows that had a document in the snapshot. */
+    RoaringBitmap indexedRows() {
+        return snapshot == null ? new RoaringBitmap() : snapshot.indexed();
+    }
+
+    /** Returns the current rows, all of which are live. */
+    RoaringBitmap currentRows() {
+        return staleRows().isEmpty() ? indexedRows() : RoaringBitmap.andNot(indexedRows(), staleRows());
+    }
+
+    /** Returns bounds on the live rows. */
+    Matches liveRows() {
+        return Matches.exactly(indexedRows()).recheck(staleRows());
+    }
+
+    /** Returns the stale rows, and possibly rows that are not live. */
+    RoaringBitmap staleRows() {
+        if (stale == null) {
+            stale = snapshot == null
+                    ? allRows()
+                    : RoaringBitmap.or(snapshot.pending(), changedSince(snapshot.sequence()));
+        }
+        return stale;
+    }
+
+    RoaringBitmap changedSince(long sequence) {
+        RoaringBitmap changed = new RoaringBitmap();
+        store.forEachChangedRow(sequence, row -> {
+            changed.add(row);
+            meter.charge(IndexSegment.DOCUMENT_COST);
+        });
+        return changed;
+    }
+
+    /** Passes those of {@code rows} that are live to an action. */
+    void forEachLive(RoaringBitmap rows, IntConsumer action) {
+        for (IntIterator iterator = rows.getIntIterator(); iterator.hasNext(); ) {
+            int row = iterator.next();
+            meter.charge(IndexSegment.DOCUMENT_COST);
+            if (store.isLive(row)) {
+                action.accept(row);
+            }
+        }
+    }
+
+    /** Returns the cached result of a lookup that depends only on the snapshot, the name and the condition. */
+    @Nullable
+    Matches cached(String name, Filter condition, Lookup lookup) throws IOException {
+        Object scope = List.of(Objects.requireNonNull(snapshot).cacheKey(), name);
+        if (cache.get(scope, condition) instanceof Matches known) {
+            return known;
+        }
+        Matches matches = lookup.run();
+        if (matches != null) {
+            cache.put(scope, condition, matches, matches.sizeBytes());
+        }
+        return matches;
+    }
+}

@@ -1,0 +1,94 @@
+package io.grape.query.index;
+
+import io.grape.model.GeoPoint;
+import io.grape.model.PayloadPath;
+import io.grape.model.Scalars;
+import io.grape.model.TextAnalysis;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.PayloadIndex;
+import io.grape.query.filter.FieldValues;
+import io.grape.query.filter.ValueRules;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.lucene.util.UnicodeUtil;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Maps the values of a payload field to terms (keyword, UUID, text), locations (geo) or {@link NumberKey}s (all other
+ * types).
+ *
+ * @param name Lucene field name: a hash of the definition, so that a redefined index shares nothing with the old one
+ */
+record IndexedField(PayloadPath path, IndexType type, TextAnalysis analysis, String name) {
+    /** Keeps a term well below Lucene's limit of 32,766 bytes. */
+    private static final int MAX_TERM_LENGTH = 4096;
+
+    static IndexedField of(PayloadPath path, PayloadIndex index) {
+        // The lengths disambiguate stop words that contain the list separator.
+        List<Integer> lengths =
+                index.analysis().stopwords().stream().map(String::length).toList();
+        String definition = index.type() + " " + path + " " + lengths + index.analysis();
+        ByteBuffer bytes = ByteBuffer.allocate(definition.length() * Character.BYTES);
+        bytes.asCharBuffer().put(definition);
+        return new IndexedField(
+                path,
+                index.type(),
+                index.analysis(),
+                UUID.nameUUIDFromBytes(bytes.array()).toString());
+    }
+
+    /** Returns whether a string converts to a Lucene term without loss. */
+    static boolean isTerm(String text) {
+        return text.length() <= MAX_TERM_LENGTH && UnicodeUtil.validUTF16String(text);
+    }
+
+    boolean isDefinedBy(@Nullable PayloadIndex index) {
+        return index != null && type == index.type() && analysis.equals(index.analysis());
+    }
+
+    /** Returns whether whole strings are indexed as terms. */
+    boolean hasKeywords() {
+        return type == IndexType.KEYWORD || type == IndexType.UUID;
+    }
+
+    /** Returns the distinct results of {@link #convert} for a payload. */
+    Set<Object> values(JsonNode payload) {
+        Set<Object> values = new HashSet<>();
+        for (JsonNode element : FieldValues.flatten(path.values(payload))) {
+            Object value = convert(element);
+            if (value != null) {
+                values.add(value);
+            }
+        }
+        return values;
+    }
+
+    /** Returns a value as a String, a GeoPoint or a canonical Number, or null if it does not have the indexed type. */
+    @Nullable
+    Object convert(JsonNode value) {
+        return switch (type) {
+            case KEYWORD, TEXT -> value.isString() ? value.stringValue() : null;
+            case UUID -> value.isString() ? ValueRules.canonicalUuid(value.stringValue()) : null;
+            case INTEGER -> value.isNumber() ? Scalars.integer(value.numberValue()) : null;
+            case FLOAT -> value.isNumber() ? Scalars.canonical(value.numberValue()) : null;
+            case BOOL -> value.isBoolean() ? number(value.booleanValue()) : null;
+            case DATETIME -> ValueRules.micros(value);
+            case GEO -> GeoPoint.from(value);
+        };
+    }
+
+    /** Returns the number under which a Boolean or a Number is indexed. */
+    static Number number(Object value) {
+        return value instanceof Boolean flag ? Long.valueOf(flag ? 1 : 0) : (Number) value;
+    }
+
+    /** Returns a number as ordered reads report it: a float index gives a Double unless that would round it. */
+    Number orderValue(Number number) {
+        Number rounded = number.doubleValue();
+        return type == IndexType.FLOAT && Scalars.compareNumbers(number, rounded) == 0 ? rounded : number;
+    }
+}

@@ -1,0 +1,186 @@
+package io.grape.query.index;
+
+import io.grape.vectors.query.WorkMeter;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.lucene.index.FreqAndNormBuffer;
+import org.apache.lucene.index.Impacts;
+import org.apache.lucene.index.ImpactsEnum;
+
+/**
+ * Finds the documents of a segment whose dot product can reach a rising threshold, with MaxScore (Turtle and Flood, 1995)
+ * and bounds per block (Ding and Suel, 2011). Not thread-safe.
+ *
+ * <p>In each window of documents, posting lists whose bounds add up to less than the threshold are <em>optional</em>: a
+ * result must also occur in one of the other, <em>essential</em> lists. Only those are read in full.
+ */
+final class MaxScoreSearch {
+    private static final int WINDOW = 4096;
+
+    /** Keeps the windows small until there is a threshold. */
+    private static final int FIRST_WINDOW = 128;
+
+    private static final Comparator<Postings> BY_BOUND_PER_POSTING =
+            Comparator.comparingDouble(list -> list.bound / list.length);
+
+    private final WorkMeter meter;
+    private final double[] scores = new double[WINDOW];
+    private final long[] scored = new long[WINDOW / Long.SIZE];
+    private final int[] candidates = new int[WINDOW];
+    private int windowSize = FIRST_WINDOW;
+
+    /** Receives documents in ascending order. */
+    interface Collector {
+        /** Returns a score below which no document is wanted. It never falls. */
+        double threshold();
+
+        /** Receives a score that is within {@code error} of the sum of its products in any order. */
+        void collect(int doc, double score, double error) throws IOException;
+    }
+
+    /** One posting list of a {@link SparseField}, with the factor for its magnitudes. */
+    static final class Postings {
+        private final ImpactsEnum docs;
+        private final double weight;
+        private final int maxFrequency;
+        private final long length;
+
+        /** The most that the list adds to a score, up to document {@link #boundThrough}. */
+        private double bound;
+
+        private int boundThrough = -1;
+
+        Postings(ImpactsEnum docs, double weight, int maxFrequency) {
+            this.docs = docs;
+            this.weight = weight;
+            this.maxFrequency = maxFrequency;
+            this.length = docs.cost();
+        }
+
+        private double product(int frequency) {
+            return weight * SparseField.magnitude(frequency);
+        }
+
+        private int advance(int target) throws IOException {
+            return docs.docID() < target ? docs.advance(target) : docs.docID();
+        }
+
+        private void updateBound(int start, int end) throws IOException {
+            if (weight <= 0 || docs.docID() >= end) {
+                bound = 0;
+                boundThrough = -1;
+            } else if (boundThrough < end - 1) {
+                bound = product(Math.min(maxFrequency, readMaxFrequency(start, end)));
+            }
+        }
+
+        private int readMaxFrequency(int start, int end) throws IOException {
+            docs.advanceShallow(Math.max(start, docs.docID()));
+            Impacts impacts = docs.getImpacts();
+            for (int level = 0; level < impacts.numLevels(); level++) {
+                boundThrough = impacts.getDocIdUpTo(level);
+                if (boundThrough >= end - 1) {
+                    FreqAndNormBuffer ascending = impacts.getImpacts(level);
+                    return ascending.freqs[ascending.size - 1];
+                }
+            }
+            return maxFrequency;
+        }
+    }
+
+    MaxScoreSearch(WorkMeter meter) {
+        this.meter = meter;
+    }
+
+    void search(List<Postings> postings, int maxDoc, Collector collector) throws IOException {
+        Postings[] lists = postings.toArray(Postings[]::new);
+        // Products of floats are exact as doubles, and each addition errs by at most half an ulp of the largest sum.
+        double largestSum = 0;
+        for (Postings list : lists) {
+            largestSum += Math.abs(list.product(list.maxFrequency));
+        }
+        double error = 4.0 * lists.length * Math.ulp(largestSum);
+        double[] boundSums = new double[lists.length + 1];
+        for (int start = 0; start < maxDoc; ) {
+            int end = start + Math.min(windowSize, maxDoc - start);
+            windowSize = Math.min(WINDOW, 2 * windowSize);
+            double threshold = collector.threshold() - error;
+            for (Postings list : lists) {
+                list.updateBound(start, end);
+            }
+            int optional = partition(lists, boundSums, threshold);
+            for (int i = optional; i < lists.length; i++) {
+                addEssential(lists[i], start, end);
+            }
+            int count = findCandidates(threshold - boundSums[optional]);
+            for (int i = optional - 1; i >= 0 && count > 0; i--) {
+                count = addOptional(lists[i], start, count, threshold - boundSums[i]);
+            }
+            for (int i = 0; i < count; i++) {
+                collector.collect(start + candidates[i], scores[candidates[i]], error);
+                scores[candidates[i]] = 0;
+            }
+            start = end;
+        }
+    }
+
+    /** Moves the optional lists to the front, preferring long ones, sums their bounds, and returns their number. */
+    private int partition(Postings[] lists, double[] boundSums, double threshold) {
+        meter.charge((long) lists.length * IndexSegment.DOCUMENT_COST);
+        Arrays.sort(lists, BY_BOUND_PER_POSTING);
+        int optional = 0;
+        while (optional < lists.length && boundSums[optional] + lists[optional].bound < threshold) {
+            boundSums[optional + 1] = boundSums[optional] + lists[optional].bound;
+            optional++;
+        }
+        return optional;
+    }
+
+    private void addEssential(Postings list, int start, int end) throws IOException {
+        long visited = 0;
+        for (int doc = list.advance(start); doc < end; doc = list.docs.nextDoc()) {
+            int slot = doc - start;
+            scores[slot] += list.product(list.docs.freq());
+            scored[slot / Long.SIZE] |= 1L << slot;
+            visited++;
+        }
+        meter.charge(visited * IndexSegment.DOCUMENT_COST);
+    }
+
+    private int findCandidates(double minScore) {
+        int count = 0;
+        for (int word = 0; word < scored.length; word++) {
+            for (long bits = scored[word]; bits != 0; bits &= bits - 1) {
+                count = keep(word * Long.SIZE + Long.numberOfTrailingZeros(bits), minScore, count);
+            }
+            scored[word] = 0;
+        }
+        return count;
+    }
+
+    /** Adds a list to the scores of the candidates, and returns how many remain. */
+    private int addOptional(Postings list, int start, int count, double minScore) throws IOException {
+        meter.charge((long) count * IndexSegment.DOCUMENT_COST);
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            int slot = candidates[i];
+            if (list.advance(start + slot) == start + slot) {
+                scores[slot] += list.product(list.docs.freq());
+            }
+            kept = keep(slot, minScore, kept);
+        }
+        return kept;
+    }
+
+    /** Appends a slot to the candidates or clears it, and returns their new number. */
+    private int keep(int slot, double minScore, int count) {
+        if (scores[slot] < minScore) {
+            scores[slot] = 0;
+            return count;
+        }
+        candidates[count] = slot;
+        return count + 1;
+    }
+}

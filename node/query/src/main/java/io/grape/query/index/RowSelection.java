@@ -1,0 +1,172 @@
+package io.grape.query.index;
+
+import io.grape.model.filter.Filter;
+import io.grape.query.filter.CompiledFilter;
+import io.grape.vectors.query.RowFilter;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The visible rows of a store view that match a filter. Rows on which the indexes cannot decide are evaluated on demand.
+ * Valid until the view ends, and not thread-safe.
+ */
+public final class RowSelection implements RowFilter {
+    /** Up to this many undecided rows are evaluated instead of sampled. */
+    private static final int MAX_EAGER_ROWS = 2048;
+
+    private static final int MAX_SAMPLES = 512;
+
+    /** Sampling stops after this many matches, when the relative standard error is below 18 %. */
+    private static final int SUFFICIENT_MATCHES = 32;
+
+    private final IndexView view;
+    private final Filter filter;
+    private final List<String> indexes;
+    private final Consumer<RoaringBitmap> onResolved;
+    private RoaringBitmap certain;
+    private RoaringBitmap undecided;
+    private @Nullable CompiledFilter evaluator;
+    private boolean all;
+    private long estimate = -1;
+    private LongConsumer onEvaluated = _ -> {};
+
+    /**
+     * @param certain live rows that match
+     * @param undecided other rows that may match
+     * @param onResolved receives all matches once the undecided rows have been evaluated
+     */
+    RowSelection(
+            IndexView view,
+            Filter filter,
+            RoaringBitmap certain,
+            RoaringBitmap undecided,
+            List<String> indexes,
+            Consumer<RoaringBitmap> onResolved) {
+        this.view = view;
+        this.filter = filter;
+        this.certain = certain;
+        this.undecided = undecided;
+        this.indexes = indexes;
+        this.onResolved = onResolved;
+    }
+
+    private RowSelection(RowSelection source, RoaringBitmap rows) {
+        this.view = source.view;
+        this.filter = source.filter;
+        this.certain = RoaringBitmap.and(source.certain, rows);
+        this.undecided = RoaringBitmap.and(source.undecided, rows);
+        this.indexes = source.indexes;
+        this.onResolved = _ -> {};
+        this.onEvaluated = source.onEvaluated;
+    }
+
+    /** Selects all visible rows. */
+    static RowSelection of(IndexView view, VisibleRows visible) {
+        RoaringBitmap certain = visible.isEveryRow() ? new RoaringBitmap() : visible.rows();
+        RoaringBitmap undecided = visible.isEveryRow() ? view.allRows() : new RoaringBitmap();
+        RowSelection selection = new RowSelection(view, Filter.all(), certain, undecided, List.of(), _ -> {});
+        selection.all = visible.isEveryPoint();
+        selection.estimate = visible.count();
+        return selection;
+    }
+
+    /** Sets the receiver of the numbers of rows that are evaluated, and returns this selection. */
+    RowSelection countEvaluations(LongConsumer counter) {
+        onEvaluated = counter;
+        return this;
+    }
+
+    /** Returns whether there is no filter or restriction, so that every live row but key records is selected. */
+    public boolean isAll() {
+        return all;
+    }
+
+    /** Returns the paths of the payload indexes that were used. */
+    public List<String> indexes() {
+        return indexes;
+    }
+
+    /** Returns a new superset of the matches without reading any row. It may include rows that are not live. */
+    public RoaringBitmap candidates() {
+        return RoaringBitmap.or(certain, undecided);
+    }
+
+    /** Returns the {@link #candidates} to a caller that evaluates all of them itself, which counts as a scan. */
+    public RoaringBitmap scanCandidates() {
+        onEvaluated.accept(undecided.getLongCardinality());
+        return candidates();
+    }
+
+    @Override
+    public boolean test(int row) {
+        return certain.contains(row) || (undecided.contains(row) && view.store().isLive(row) && evaluate(row));
+    }
+
+    @Override
+    public boolean isExact() {
+        if (!undecided.cardinalityExceeds(MAX_EAGER_ROWS)) {
+            resolve();
+        }
+        return undecided.isEmpty();
+    }
+
+    @Override
+    public long estimate() {
+        if (estimate < 0) {
+            estimate = isExact() ? certain.getLongCardinality() : sample();
+        }
+        return estimate;
+    }
+
+    @Override
+    public RoaringBitmap rows() {
+        resolve();
+        return certain;
+    }
+
+    RowSelection restrict(RoaringBitmap rows) {
+        return new RowSelection(this, rows);
+    }
+
+    private void resolve() {
+        if (undecided.isEmpty()) {
+            return;
+        }
+        RoaringBitmap matches = new RoaringBitmap();
+        view.forEachLive(undecided, row -> {
+            if (evaluate(row)) {
+                matches.add(row);
+            }
+        });
+        certain = RoaringBitmap.or(certain, matches);
+        undecided = new RoaringBitmap();
+        estimate = -1;
+        onResolved.accept(certain);
+    }
+
+    private long sample() {
+        int population = undecided.getCardinality();
+        SplittableRandom random = new SplittableRandom(population);
+        int samples = 0;
+        long matches = 0;
+        for (; samples < MAX_SAMPLES && matches < SUFFICIENT_MATCHES; samples++) {
+            matches += test(undecided.select(random.nextInt(population))) ? 1 : 0;
+        }
+        return Math.min(view.store().size(), certain.getLongCardinality() + matches * population / samples);
+    }
+
+    private boolean evaluate(int row) {
+        if (filter.isAll()) {
+            return true;
+        }
+        onEvaluated.accept(1);
+        if (evaluator == null) {
+            evaluator = CompiledFilter.compile(filter, view.schema());
+        }
+        return evaluator.test(view.store(), row, view.meter());
+    }
+}

@@ -1,0 +1,242 @@
+package io.grape.query.index;
+
+import io.grape.model.Vector;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.agrona.collections.Int2IntHashMap;
+import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.util.FixedBitSet;
+import org.apache.lucene.util.NumericUtils;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Exact search of one sparse column. A score is the sum of the products as doubles in ascending order of index, rounded to a
+ * float. It depends neither on indexing progress nor on pruning.
+ */
+final class SparseSearch {
+    /** Each open posting list occupies several kilobytes, so a longer query reads the stored vectors. */
+    private static final int MAX_POSTING_LISTS = 2048;
+
+    /** A selection with a smaller share of the rows is faster to score from its stored vectors. */
+    private static final int MIN_SELECTIVITY_DIVISOR = 256;
+
+    private final IndexView view;
+    private final Column column;
+    private final String field;
+    private final List<SparseField> weightFields;
+    private final Row stored = new Row();
+
+    /** Receives the term of the index at a position of the query. */
+    @FunctionalInterface
+    private interface TermAction {
+        void accept(int position, TermsEnum term, int sign, int maxFrequency) throws IOException;
+    }
+
+    SparseSearch(IndexView view, int columnId) {
+        this.view = view.hasSparseColumn(columnId) ? view : view.withoutIndex();
+        this.column = Column.sparse(columnId);
+        this.field = IndexLayout.sparseField(columnId);
+        this.weightFields = SparseField.of(columnId);
+    }
+
+    SparseStatistics statistics(int[] indices, VisibleRows visible) throws IOException {
+        return visible.areFew()
+                ? count(indices, new RoaringBitmap(), visible.rows(), false)
+                : count(
+                        indices,
+                        visible.retain(view.currentRows()),
+                        visible.retain(view.staleRows()),
+                        visible.isEveryPoint());
+    }
+
+    /** Counts within the given live rows. */
+    SparseStatistics statistics(int[] indices, RoaringBitmap rows) throws IOException {
+        RoaringBitmap current = rows.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)
+                ? RoaringBitmap.and(rows, view.currentRows())
+                : new RoaringBitmap();
+        return count(indices, current, RoaringBitmap.andNot(rows, current), false);
+    }
+
+    /** Counts the {@code current} rows in the postings, and reads the {@code unindexed} ones. */
+    private SparseStatistics count(int[] indices, RoaringBitmap current, RoaringBitmap unindexed, boolean isEveryPoint)
+            throws IOException {
+        Int2IntHashMap positions = positions(indices);
+        long[] frequencies = new long[indices.length];
+        long[] points = {0};
+        if (!current.isEmpty()) {
+            points[0] = RoaringBitmap.andNotCardinality(current, new FieldPostings(view, field).flagged(Flag.MISSING));
+            if (isEveryPoint) {
+                countCurrent(indices, frequencies);
+            } else {
+                countWithin(current, indices, frequencies);
+            }
+        }
+        view.forEachLive(unindexed, row -> {
+            points[0] += read(row).has(column.id()) ? 1 : 0;
+            for (int index : stored.sparseIndices(column)) {
+                int position = positions.get(index);
+                if (position >= 0) {
+                    frequencies[position]++;
+                }
+            }
+        });
+        return new SparseStatistics(
+                points[0],
+                Arrays.stream(indices)
+                        .mapToLong(index -> frequencies[positions.get(index)])
+                        .toArray());
+    }
+
+    private void countCurrent(int[] indices, long[] frequencies) throws IOException {
+        RoaringBitmap outdated = RoaringBitmap.and(view.indexedRows(), view.staleRows());
+        for (IndexSegment segment : view.segments()) {
+            FixedBitSet docs = segment.liveDocsExcept(outdated);
+            forEachTerm(
+                    segment,
+                    indices,
+                    (position, term, _, _) -> frequencies[position] +=
+                            docs == null ? term.docFreq() : segment.countDocs(term, docs, view.meter()));
+        }
+    }
+
+    /** Reads only the query's postings, whereas {@link #countCurrent} would look up every row that is left out. */
+    private void countWithin(RoaringBitmap rows, int[] indices, long[] frequencies) throws IOException {
+        for (IndexSegment segment : view.segments()) {
+            forEachTerm(
+                    segment,
+                    indices,
+                    (position, term, _, _) -> frequencies[position] += segment.count(term, rows, view.meter()));
+        }
+    }
+
+    List<ScoredRow> topK(Vector.Sparse query, int k, RowSelection selection) throws IOException {
+        Ranking ranking = new Ranking(query, k, selection);
+        RoaringBitmap remaining = selection.candidates();
+        if (query.indices().length <= MAX_POSTING_LISTS
+                && remaining.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR)) {
+            MaxScoreSearch search = new MaxScoreSearch(view.meter());
+            for (IndexSegment segment : view.segments()) {
+                search.search(open(segment, query), segment.reader().maxDoc(), ranking.collector(segment, remaining));
+            }
+            remaining.and(view.staleRows());
+        }
+        view.forEachLive(remaining, ranking::offerStored);
+        return ranking.top
+                .bestFirst()
+                .map(entry -> new ScoredRow(entry.row(), score(entry.key())))
+                .toList();
+    }
+
+    /** The best selected rows so far. */
+    private final class Ranking {
+        private final Vector.Sparse query;
+        private final Int2IntHashMap positions;
+        private final RowSelection selection;
+        private final TopRows top;
+
+        Ranking(Vector.Sparse query, int k, RowSelection selection) {
+            this.query = query;
+            this.positions = positions(query.indices());
+            this.selection = selection;
+            this.top = new TopRows(view.store(), k, true);
+        }
+
+        void offerStored(int row) {
+            int[] indices = read(row).sparseIndices(column);
+            float[] weights = stored.sparseWeights(column);
+            double score = 0;
+            boolean overlaps = false;
+            for (int i = 0; i < indices.length; i++) {
+                int position = positions.get(indices[i]);
+                if (position >= 0) {
+                    score += (double) query.values()[position] * weights[i];
+                    overlaps = true;
+                }
+            }
+            if (overlaps) {
+                top.offer(row, key(score), selection);
+            }
+        }
+
+        /** Returns a collector that offers those of the candidates that are current. */
+        MaxScoreSearch.Collector collector(IndexSegment segment, RoaringBitmap candidates) {
+            IndexSegment.RowLookup lookup = segment.rowLookup();
+            return new MaxScoreSearch.Collector() {
+                @Override
+                public double threshold() {
+                    // A slightly lower score can round to a tie, and win it by its id.
+                    return Math.nextDown(score(top.worstKeyOr(key(Double.NEGATIVE_INFINITY))));
+                }
+
+                @Override
+                public void collect(int doc, double score, double error) throws IOException {
+                    long highest = key(score + error);
+                    int row = top.isCompetitive(highest) ? lookup.row(doc) : StoreView.NO_ROW;
+                    if (row == StoreView.NO_ROW
+                            || !candidates.contains(row)
+                            || view.staleRows().contains(row)) {
+                        return;
+                    }
+                    if (key(score - error) == highest) {
+                        top.offer(row, highest, selection);
+                    } else {
+                        // The order of the additions could change the rounded score.
+                        offerStored(row);
+                    }
+                }
+            };
+        }
+    }
+
+    private List<MaxScoreSearch.Postings> open(IndexSegment segment, Vector.Sparse query) throws IOException {
+        List<MaxScoreSearch.Postings> lists = new ArrayList<>();
+        forEachTerm(
+                segment,
+                query.indices(),
+                (position, term, sign, maxFrequency) -> lists.add(new MaxScoreSearch.Postings(
+                        term.impacts(PostingsEnum.FREQS), (double) sign * query.values()[position], maxFrequency)));
+        return lists;
+    }
+
+    private void forEachTerm(IndexSegment segment, int[] indices, TermAction action) throws IOException {
+        for (SparseField weights : weightFields) {
+            int maxFrequency = weights.maxFrequency(segment);
+            TermsEnum terms = segment.terms(weights.name());
+            for (int i = 0; i < indices.length && maxFrequency > 0; i++) {
+                view.meter().charge(IndexSegment.SEEK_COST);
+                if (terms.seekExact(IndexLayout.sparseTerm(indices[i]))) {
+                    action.accept(i, terms, weights.sign(), maxFrequency);
+                }
+            }
+        }
+    }
+
+    private Row read(int row) {
+        view.store().read(row, column.id(), stored);
+        view.meter().charge(IndexSegment.DOCUMENT_COST * (8L + stored.length(column.id()) / Long.BYTES));
+        return stored;
+    }
+
+    /** Rounds a score to a finite float other than negative zero, and returns a key with the same order. */
+    private static long key(double score) {
+        return NumericUtils.floatToSortableInt(Math.clamp((float) score, -Float.MAX_VALUE, Float.MAX_VALUE) + 0f);
+    }
+
+    private static float score(long key) {
+        return NumericUtils.sortableIntToFloat((int) key);
+    }
+
+    private static Int2IntHashMap positions(int[] indices) {
+        Int2IntHashMap positions = new Int2IntHashMap(-1);
+        for (int i = 0; i < indices.length; i++) {
+            positions.put(indices[i], i);
+        }
+        return positions;
+    }
+}

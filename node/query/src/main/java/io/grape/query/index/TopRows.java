@@ -1,0 +1,65 @@
+package io.grape.query.index;
+
+import io.grape.model.Scalars;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.TieOrder;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/** Keeps the entries with the best keys, and breaks ties by ascending id. Not thread-safe. */
+final class TopRows {
+    private final int limit;
+    private final boolean descending;
+    private final Comparator<Entry> order;
+    private final PriorityQueue<Entry> worstFirst;
+
+    /** The value orders entries whose keys are equal because they are rounded. */
+    record Entry(int row, long key, Number value) {}
+
+    TopRows(StoreView store, int limit, boolean descending) {
+        Comparator<Entry> byKey =
+                Comparator.comparingLong(Entry::key).thenComparing(Entry::value, Scalars::compareNumbers);
+        TieOrder ties = new TieOrder(store);
+        this.limit = limit;
+        this.descending = descending;
+        this.order = (descending ? byKey.reversed() : byKey).thenComparing((a, b) -> ties.compare(a.row(), b.row()));
+        this.worstFirst = new PriorityQueue<>(order.reversed());
+    }
+
+    /** Returns whether an entry with this key could be kept. */
+    boolean isCompetitive(long key) {
+        Entry worst = worstFirst.peek();
+        return worstFirst.size() < limit || (worst != null && (descending ? key >= worst.key() : key <= worst.key()));
+    }
+
+    /** Returns the worst key that is kept, or {@code fallback} while there is room for any entry. */
+    long worstKeyOr(long fallback) {
+        Entry worst = worstFirst.peek();
+        return worst == null || worstFirst.size() < limit ? fallback : worst.key();
+    }
+
+    /** Offers an entry. The row is tested last, because the test may have to parse its payload. */
+    void offer(int row, long key, IntPredicate accepts) {
+        offer(row, key, 0L, accepts);
+    }
+
+    /** Offers an entry whose key is a rounded form of {@code value}. */
+    void offer(int row, long key, Number value, IntPredicate accepts) {
+        if (!isCompetitive(key)) {
+            return;
+        }
+        Entry entry = new Entry(row, key, value);
+        if ((worstFirst.size() < limit || order.compare(entry, worstFirst.element()) < 0) && accepts.test(row)) {
+            worstFirst.add(entry);
+            if (worstFirst.size() > limit) {
+                worstFirst.remove();
+            }
+        }
+    }
+
+    Stream<Entry> bestFirst() {
+        return worstFirst.stream().sorted(order);
+    }
+}

@@ -1,0 +1,106 @@
+package io.grape.query.stage;
+
+import io.grape.codecs.BackPressure;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.StoredIds;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Sharding;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.stage.IdPosition;
+import io.grape.query.filter.KeyedRows;
+import io.grape.query.index.PayloadSearcher;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the stages of one request read.
+ *
+ * @param view the read snapshot
+ * @param schema the collection's schema
+ * @param searcher evaluates filters on the snapshot
+ * @param meter pauses or cancels the request
+ * @param ownsAllShards whether the snapshot holds the whole collection, or all the keys that a stage names
+ * @param share see {@link io.grape.vectors.query.SearchParameters#share(double)}
+ */
+public record StageContext(
+        StoreView view,
+        CollectionSchema schema,
+        PayloadSearcher searcher,
+        WorkMeter meter,
+        boolean ownsAllShards,
+        double share) {
+    /** The cost of touching a row, in the units of {@link WorkMeter}. */
+    static final int ROW_COST = 256;
+
+    /** The cost of parsing one byte of a payload, in the units of {@link WorkMeter}. */
+    static final int JSON_BYTE_COST = 32;
+
+    /** Creates a context whose searches use the full default effort. */
+    public StageContext(
+            StoreView view, CollectionSchema schema, PayloadSearcher searcher, WorkMeter meter, boolean ownsAllShards) {
+        this(view, schema, searcher, meter, ownsAllShards, 1);
+    }
+
+    PointId idOf(int row) {
+        return new PointId(view.idHigh(row), view.idLow(row));
+    }
+
+    /** Returns the shard key and the application's id of a point, or null without custom sharding. */
+    @Nullable
+    KeyedId keyedIdOf(int row, Row scratch) {
+        return hasShardKeys() ? KeyedRows.identity(view, row, scratch) : null;
+    }
+
+    IdPosition positionOf(int row, Row scratch) {
+        return hasShardKeys()
+                ? new IdPosition(KeyedRows.pointId(view, row, scratch), view.idHigh(row) & StoredIds.PREFIX_MASK)
+                : IdPosition.first(idOf(row));
+    }
+
+    /** Names a point in an error message. */
+    String describe(int row) {
+        KeyedId keyed = keyedIdOf(row, new Row());
+        return keyed == null ? idOf(row).toString() : keyed.id() + " of shard key " + keyed.key();
+    }
+
+    boolean hasShardKeys() {
+        return schema.sharding() == Sharding.BY_KEY;
+    }
+
+    /** Returns the context of a stage that names keys, of which the group owns the given ones. */
+    StageContext withinKeys(List<StoredIds> keys, boolean ownsAllKeys) {
+        return new StageContext(view, schema, searcher.withinKeys(keys), meter, ownsAllKeys);
+    }
+
+    Column columnOf(VectorColumn vector) {
+        for (Column column : view.columns()) {
+            if (column.id() == vector.id()) {
+                return column;
+            }
+        }
+        throw new GrapeException(
+                ErrorCode.BACK_PRESSURE,
+                BackPressure.CATALOG_CHANGE.message(
+                        "vector " + Checks.quote(vector.name()) + " is being added or dropped; retry the request"));
+    }
+
+    void requireIndex(String operation, PayloadPath path, IndexType... types) {
+        var index = schema.indexes().get(path);
+        if (index == null || !List.of(types).contains(index.type())) {
+            throw ModelException.badRequest(operation + " needs a payload index on " + Checks.quote(path.toString())
+                    + ", but the field has " + (index == null ? "none" : "one of type " + index.type())
+                    + "; create one with a type among " + List.of(types));
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.grape.query.stage;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.IndexType;
+import io.grape.model.stage.IdPosition;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StageResult;
+import io.grape.query.filter.KeyedRows;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.RowCursor;
+import io.grape.vectors.query.RowPosition;
+import io.grape.vectors.query.StoreView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Executes the stages of one request, and limits the total size of their results. Not thread-safe. */
+public final class StageExecutor {
+    /** A read in id order stops at this size, and the coordinator asks for the rest. */
+    private static final int PAGE_BYTES = 4 << 20;
+
+    /** The page of a group that has all points of the read. What one atomic write stored must fit in one snapshot. */
+    private static final int SOLE_PAGE_BYTES = 16 << 20;
+
+    private static final int PAGE_KEYS = 4096;
+
+    private final StageContext allKeys;
+    private final Row scratch = new Row();
+    private final int maxK;
+    private final int maxBytes;
+    private final LongConsumer onGrowth;
+    private long bytes;
+
+    /**
+     * Creates an executor that returns up to {@code maxK} ranked hits per stage and {@code maxBytes} in total.
+     *
+     * @param onGrowth receives the size of the results so far, and may stop the read with an exception
+     */
+    public StageExecutor(StageContext context, int maxK, int maxBytes, LongConsumer onGrowth) {
+        this.onGrowth = onGrowth;
+        this.allKeys = context;
+        this.maxK = maxK;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Executes one stage in a group that owns every shard key that the stage names.
+     *
+     * @throws GrapeException if the stage does not fit the schema or exceeds a limit
+     */
+    public StageResult execute(Stage stage) {
+        List<ShardKey> named = stage.namedKeys();
+        return execute(
+                stage,
+                named == null ? List.of() : named.stream().map(StoredIds::new).toList());
+    }
+
+    /**
+     * Executes one stage.
+     *
+     * @param ownedKeys those of the stage's shard keys whose shards the group serves
+     * @throws GrapeException if the stage does not fit the schema, exceeds a limit or reads a key that does not exist
+     */
+    public StageResult execute(Stage stage, List<StoredIds> ownedKeys) {
+        StageContext context = contextOf(stage, ownedKeys);
+        return switch (stage) {
+            case Stage.Points points -> points(context, points);
+            case Stage.Keys keys -> keys.shardKey() == null ? listKeys(keys.fromPrefix()) : findKeys(ownedKeys);
+            case Stage.Count count ->
+                new StageResult.Count(
+                        count.filter().isAll()
+                                ? context.searcher().visible().count()
+                                : context.searcher()
+                                        .select(count.filter())
+                                        .rows()
+                                        .getLongCardinality());
+            case Stage.IndexedPoints indexed ->
+                new StageResult.Count(context.searcher().indexedPoints(indexed.key()));
+            case Stage.Facet facet -> facet(context, facet);
+        };
+    }
+
+    private StageContext contextOf(Stage stage, List<StoredIds> ownedKeys) {
+        List<ShardKey> named = stage.namedKeys();
+        if (named == null) {
+            return allKeys;
+        }
+        if (!allKeys.hasShardKeys()) {
+            throw Stage.needsCustomSharding();
+        }
+        for (StoredIds key : ownedKeys) {
+            if (!(stage instanceof Stage.Keys) && !exists(key)) {
+                throw KeyedRows.unknownKey(key.key());
+            }
+        }
+        return allKeys.withinKeys(ownedKeys, ownedKeys.size() == named.size());
+    }
+
+    private boolean exists(StoredIds key) {
+        allKeys.meter().charge(StageContext.ROW_COST);
+        return KeyedRows.exists(allKeys.view(), key, scratch);
+    }
+
+    private StageResult findKeys(List<StoredIds> keys) {
+        return new StageResult.Keys(
+                keys.stream().filter(this::exists).map(StoredIds::key).toList(), null);
+    }
+
+    private StageResult listKeys(long fromPrefix) {
+        List<ShardKey> keys = new ArrayList<>();
+        if (!allKeys.hasShardKeys()) {
+            return new StageResult.Keys(keys, null);
+        }
+        StoreView view = allKeys.view();
+        RowPosition first = new RowPosition().set(RowPosition.KEY_RECORDS, 0, 0, fromPrefix);
+        RowCursor records = view.ascending(RowPosition.Order.PER_KEY, first, allKeys.meter());
+        for (int row = records.next(); row != StoreView.NO_ROW; row = records.next()) {
+            if (keys.size() == PAGE_KEYS) {
+                return new StageResult.Keys(keys, view.idHigh(row));
+            }
+            if (!allKeys.searcher().visible().hidden().contains(view.idHigh(row), view.idLow(row))) {
+                keys.add(KeyedRows.key(view, row, scratch));
+                addBytes(keys.getLast().toBytes().length);
+            }
+        }
+        return new StageResult.Keys(keys, null);
+    }
+
+    private StageResult points(StageContext context, Stage.Points stage) {
+        QueryRequest request = stage.request();
+        boolean isPaged = request.query() instanceof Query.IdOrder;
+        HitReader reader = new HitReader(context, stage);
+        VectorQuery vectors = VectorQuery.of(context, request);
+        if (vectors != null && vectors.needsStatistics()) {
+            StageResult.Statistics statistics = stage.statistics();
+            if (statistics == null && !context.ownsAllShards()) {
+                return vectors.localStatistics();
+            }
+            vectors.applyIdf(statistics == null ? vectors.localStatistics() : statistics);
+        }
+        if (stage.grouping() != null) {
+            return grouped(new GroupRanker(context, stage, vectors, reader, this::reserve), reader);
+        }
+        RowRanker ranker = new RowRanker(context, stage, context.searcher().select(request.filter()));
+        int solePagePoints = stage.isListing() ? MessageLimits.MAX_LISTED_POINTS : MessageLimits.MAX_PAGE_POINTS;
+        int solePageBytes = stage.isListing() ? Math.max(SOLE_PAGE_BYTES, maxBytes / 4 * 3) : SOLE_PAGE_BYTES;
+        int pagePoints = context.ownsAllShards() ? solePagePoints : maxK;
+        List<RowRanker.Entry> entries =
+                ranker.rank(vectors, Math.min(request.limit(), isPaged ? pagePoints + 1 : maxK));
+        // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
+        if (!isPaged && request.limit() > maxK && entries.size() == maxK) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_K,
+                    "limit plus offset is " + request.limit() + ", but the maximum is " + maxK
+                            + " (limits.max-k); request fewer hits, or scroll in id order");
+        }
+        List<StageHit> hits = new ArrayList<>();
+        long pageEnd = bytes + (context.ownsAllShards() ? solePageBytes : PAGE_BYTES);
+        IdPosition next = null;
+        for (RowRanker.Entry entry : entries) {
+            if (isPaged && (hits.size() == pagePoints || bytes >= pageEnd)) {
+                next = context.positionOf(entry.row(), scratch);
+                break;
+            }
+            hits.add(reader.read(entry));
+            addBytes(hits.getLast().sizeBytes());
+        }
+        return new StageResult.Points(hits, ranker.metric(), next, ranker.plan());
+    }
+
+    private StageResult grouped(GroupRanker ranker, HitReader reader) {
+        List<StageHit> hits = new ArrayList<>();
+        for (RowRanker.Entry entry : ranker.rank()) {
+            hits.add(reader.read(entry));
+            addBytes(hits.getLast().sizeBytes());
+        }
+        return new StageResult.Points(hits, ranker.metric(), null, ranker.plan());
+    }
+
+    private StageResult facet(StageContext context, Stage.Facet stage) {
+        FacetRequest request = stage.request();
+        Checks.range("facet limit", request.limit(), 1, FacetCollector.MAX_LIMIT);
+        context.requireIndex(
+                "a facet", request.key(), IndexType.KEYWORD, IndexType.INTEGER, IndexType.UUID, IndexType.BOOL);
+        FacetCollector collector = new FacetCollector(stage, context.ownsAllShards(), PAGE_BYTES, this::addBytes);
+        context.searcher().facet(request.key(), context.searcher().select(request.filter()), collector::add);
+        return collector.result();
+    }
+
+    private void addBytes(long added) {
+        reserve(added);
+        bytes += added;
+    }
+
+    /** Checks that the results have room for {@code added} more bytes. */
+    private void reserve(long added) {
+        if (bytes + added > maxBytes) {
+            throw tooLarge(bytes + added, maxBytes);
+        }
+        onGrowth.accept(bytes + added);
+    }
+
+    /** Returns the error for results that exceed a reply. The coordinator responds by splitting a batch. */
+    public static GrapeException tooLarge(long bytes, int maxBytes) {
+        return new GrapeException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the results need at least " + bytes + " bytes, but the maximum per group is " + maxBytes
+                        + "; lower the limit, or select fewer payload fields and vectors");
+    }
+}

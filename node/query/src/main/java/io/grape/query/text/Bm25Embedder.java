@@ -1,0 +1,89 @@
+package io.grape.query.text;
+
+import io.grape.model.Bm25;
+import io.grape.model.ModelException;
+import io.grape.model.Vector;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.StringHelper;
+
+/**
+ * Converts text to sparse vectors whose dot product, after IDF weighting, is the BM25 score (Robertson and Zaragoza,
+ * 2009). As in the {@code qdrant/bm25} model, a token's index is the absolute value of its 32-bit MurmurHash3.
+ * Deterministic and thread-safe.
+ */
+public final class Bm25Embedder {
+    /** Longest prefix that the prefix tokenizer yields, in characters. It bounds the work for one word. */
+    private static final int MAX_PREFIX_LENGTH = 256;
+
+    private Bm25Embedder() {}
+
+    /**
+     * Returns the saturated, length-normalised frequency of each token.
+     *
+     * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
+     */
+    public static Vector.Sparse document(Vector.Text text) {
+        Bm25 options = text.options();
+        TextAnalyzer analyzer = TextAnalyzer.forBm25(options.analysis());
+        // A map of counts would take ten times the heap for the million prefixes that a text can have.
+        IntStream.Builder occurrences = IntStream.builder();
+        analyzer.anyDocumentToken(text.text(), token -> {
+            occurrences.add(indexOf(token));
+            if (analyzer.matchesPrefixes()) {
+                int longest = Math.min(MAX_PREFIX_LENGTH, token.codePointCount(0, token.length()) - 1);
+                for (int length = Math.max(1, options.analysis().minTokenLength()); length <= longest; length++) {
+                    occurrences.add(indexOf(token.substring(0, token.offsetByCodePoints(0, length))));
+                }
+            }
+            return false;
+        });
+        int[] sorted = occurrences.build().toArray();
+        Arrays.sort(sorted);
+        double saturation = options.k() * (1 - options.b() + options.b() * sorted.length / options.averageLength());
+        int[] indices = distinct(sorted);
+        float[] weights = new float[indices.length];
+        int next = 0;
+        for (int i = 0; i < indices.length; i++) {
+            int count = 0;
+            for (; next < sorted.length && sorted[next] == indices[i]; next++) {
+                count++;
+            }
+            weights[i] = (float) (count * (options.k() + 1) / (saturation + count));
+        }
+        return Vector.sparse(indices, weights);
+    }
+
+    /**
+     * Returns weight 1 for each distinct token.
+     *
+     * @throws ModelException if the text has more distinct tokens than a sparse vector can hold
+     */
+    public static Vector.Sparse query(Vector.Text text) {
+        List<String> tokens = TextAnalyzer.forBm25(text.options().analysis()).rankingTokens(text.text());
+        int[] indices = distinct(
+                tokens.stream().mapToInt(Bm25Embedder::indexOf).sorted().toArray());
+        float[] weights = new float[indices.length];
+        Arrays.fill(weights, 1);
+        return Vector.sparse(indices, weights);
+    }
+
+    private static int indexOf(String token) {
+        // Indices are unsigned, so the result is also right for Integer.MIN_VALUE.
+        return Math.abs(StringHelper.murmurhash3_x86_32(new BytesRef(token), 0));
+    }
+
+    private static int[] distinct(int[] sorted) {
+        int[] indices = IntStream.range(0, sorted.length)
+                .filter(i -> i == 0 || sorted[i] != sorted[i - 1])
+                .map(i -> sorted[i])
+                .toArray();
+        if (indices.length > Vector.MAX_COMPONENTS) {
+            throw ModelException.invalid(
+                    "text has more than " + Vector.MAX_COMPONENTS + " distinct tokens; split it into passages");
+        }
+        return indices;
+    }
+}

@@ -1,0 +1,91 @@
+package io.grape.query.trace;
+
+import io.grape.model.filter.Filter;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageResult;
+import java.util.Collection;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Formats plans for the log, on one line of bounded length. A plan has field names and counts, but never an id, a vector
+ * or a value of a payload or filter. Thread-safe.
+ */
+public final class PlanText {
+    private static final int MAX_STAGES = 4;
+    private static final int MAX_FIELDS = 8;
+    private static final int MAX_NAME_CHARS = 255;
+    private static final int MAX_STAGE_CHARS = 500;
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
+
+    private PlanText() {}
+
+    /** Describes the stages of a read, given the results of those that have finished. */
+    public static String ofRead(List<Stage> stages, List<StageResult> results) {
+        StringJoiner text = new StringJoiner("; ");
+        for (int i = 0; i < Math.min(stages.size(), MAX_STAGES); i++) {
+            String stage = describe(stages.get(i));
+            if (i >= results.size()) {
+                stage += ": unfinished";
+            } else if (results.get(i) instanceof StageResult.Points points) {
+                stage += ": " + points.plan();
+            }
+            text.add(printable(stage, MAX_STAGE_CHARS));
+        }
+        if (stages.size() > MAX_STAGES) {
+            text.add((stages.size() - MAX_STAGES) + " more");
+        }
+        return text.toString();
+    }
+
+    /** Describes a write by filter, given the indexes that it used and the number of rows that they left to test. */
+    public static String ofWrite(List<Filter> filters, Collection<String> indexes, long candidates) {
+        return printable(
+                "Update" + describe(filters) + ": candidates=" + candidates + " indexes=" + indexes, MAX_STAGE_CHARS);
+    }
+
+    /** Shortens a name that a client chose, and makes it safe for a log line. */
+    public static String name(String name) {
+        return printable(name, MAX_NAME_CHARS);
+    }
+
+    private static String describe(Stage stage) {
+        return switch (stage) {
+            case Stage.Points points ->
+                points.request().query().getClass().getSimpleName() + " limit="
+                        + points.request().limit()
+                        + (points.groupBy() == null ? "" : " groupBy=" + points.groupBy())
+                        + describe(List.of(points.request().filter()));
+            case Stage.Count count -> "Count" + describe(List.of(count.filter()));
+            case Stage.Keys _ -> "Keys";
+            case Stage.Facet facet ->
+                "Facet key=" + facet.request().key()
+                        + describe(List.of(facet.request().filter()));
+            case Stage.IndexedPoints indexed -> "IndexedPoints key=" + indexed.key();
+        };
+    }
+
+    private static String describe(List<Filter> filters) {
+        List<String> fields = fields(filters).distinct().limit(MAX_FIELDS).toList();
+        return fields.isEmpty() ? "" : " filter=" + fields;
+    }
+
+    private static Stream<String> fields(List<Filter> filters) {
+        return filters.stream().flatMap(filter -> switch (filter) {
+            case Filter.And and -> fields(and.filters());
+            case Filter.Or or -> fields(or.filters());
+            case Filter.AtLeast some -> fields(some.filters());
+            case Filter.Not not -> fields(List.of(not.filter()));
+            case Filter.OnField condition -> Stream.of(condition.path().toString());
+            default -> Stream.of(filter.getClass().getSimpleName());
+        });
+    }
+
+    /** Clients choose the names, and must not be able to forge log lines with them. */
+    private static String printable(String text, int maxChars) {
+        String shortened = text.length() > maxChars ? text.substring(0, maxChars) + "..." : text;
+        return UNPRINTABLE.matcher(shortened).replaceAll("?");
+    }
+}

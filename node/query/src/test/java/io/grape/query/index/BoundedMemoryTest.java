@@ -1,0 +1,66 @@
+package io.grape.query.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.IndexType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BoundedMemoryTest {
+    @Test
+    void valueCountsReportEachValueOnceOverSeveralPasses() {
+        Map<Object, Long> totals = new HashMap<>();
+        for (long next = 0; next < ValueCounts.HASH_LIMIT; ) {
+            ValueCounts counts = new ValueCounts(next, 10_000);
+            IntStream.range(0, 3000).forEach(i -> counts.add("v" + i % 1000, 2));
+            int before = totals.size();
+            next = counts.drainTo(
+                    (value, count) -> assertThat(totals.put(value, count)).isNull());
+            assertThat(totals.size() - before).isLessThanOrEqualTo(100);
+        }
+        assertThat(totals.values()).hasSize(1000).containsOnly(6L);
+    }
+
+    @Test
+    void cacheEvictsTheLeastRecentlyUsedEntryAndCountsTheFilter() {
+        BitmapCache cache = new BitmapCache(100_000);
+        for (int i = 0; i < 20; i++) {
+            cache.put("store", Filter.hasId(i), i, 10_000);
+            assertThat(cache.get("store", Filter.hasId(0))).isEqualTo(0);
+        }
+        assertThat(cache.get("store", Filter.hasId(10))).isNull();
+        assertThat(cache.get("store", Filter.hasId(19))).isEqualTo(19);
+        assertThat(cache.get("other", Filter.hasId(19))).isNull();
+        Filter large = Filter.not(Filter.field("a").eq("x".repeat(50_000)));
+        cache.put("store", large, 1, 0);
+        assertThat(cache.get("store", large)).isNull();
+    }
+
+    @Test
+    void rowWithTooManyValuesIsMatchedFromItsPayload(@TempDir Path directory) throws IOException {
+        List<Integer> numbers = IntStream.range(0, 70_000).boxed().toList();
+        try (var fixture = new IndexFixture(
+                directory,
+                IndexFixture.BASE_SCHEMA.withIndex("n", IndexType.INTEGER).withIndex("t", IndexType.TEXT))) {
+            fixture.store.put(IndexFixture.row(1, "{\"n\":%s,\"t\":\"%s\"}".formatted(numbers, numbers)));
+            fixture.store.publish();
+            fixture.task.indexBatch(1);
+
+            for (int n : List.of(69_999, 70_000)) {
+                for (Filter filter :
+                        List.of(Filter.field("n").eq(n), Filter.field("t").text("" + n))) {
+                    int matches = fixture.search(
+                            searcher -> searcher.select(filter).rows().getCardinality());
+                    assertThat(matches).isEqualTo(numbers.contains(n) ? 1 : 0);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,319 @@
+package io.grape.query.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.model.PayloadPath;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.model.where.WhereParser;
+import io.grape.vectors.model.DamagedPointException;
+import io.grape.vectors.query.StoreView;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StoreIndexTest {
+    private static final int POINTS = 5000;
+    private static final Filter TAGGED = WhereParser.parse("tag = 't1' and n >= 1000");
+    private static final PayloadPath N = PayloadPath.parse("n");
+
+    private IndexFixture fixture;
+
+    @BeforeEach
+    void load(@TempDir Path directory) {
+        fixture = new IndexFixture(
+                directory,
+                IndexFixture.BASE_SCHEMA.withIndex("tag", IndexType.KEYWORD).withIndex("n", IndexType.INTEGER));
+        append(0, POINTS);
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    @Test
+    void readsGiveTheSameAnswersBeforeAndAfterIndexing() {
+        assertThat(fixture.index.pendingRows()).isEqualTo(POINTS);
+        assertThat(fixture.<Long>search(searcher -> searcher.select(TAGGED).estimate()))
+                .isBetween(500L, 2000L);
+        assertAnswers();
+        fixture.task.run();
+        assertIndexed();
+        assertAnswers();
+    }
+
+    @Test
+    void restartKeepsTheDocumentsOfUnchangedRows() throws IOException {
+        fixture.store.checkpoint(0);
+        fixture.store.setPayload(IndexFixture.row(1001, "{}"));
+        append(POINTS, POINTS + 10);
+        fixture.task.run();
+        fixture.close();
+        fixture.open();
+        fixture.task.indexBatch(0);
+        assertThat(fixture.index.pendingRows()).isEqualTo(1);
+        assertAnswers();
+    }
+
+    @Test
+    void cleanRestartReadsNoPayload() {
+        fixture.task.run();
+        for (int restart = 0; restart < 2; restart++) {
+            restartCleanly();
+            fixture.task.run();
+            assertThat(fixture.task.rowsRead()).isZero();
+            assertIndexed();
+            assertAnswers();
+        }
+    }
+
+    @Test
+    void cleanRestartReadsOnlyTheRowsThatChangedJustBeforeAndAfterIt() {
+        fixture.store.setPayload(IndexFixture.row(1001, "{}"));
+        fixture.store.setPayload(IndexFixture.row(1005, "{}"));
+        fixture.store.publish();
+        fixture.task.run();
+        append(1001, 1002);
+        restartCleanly();
+        append(1005, 1006);
+        fixture.task.run();
+        assertThat(fixture.task.rowsRead()).isEqualTo(2);
+        assertIndexed();
+        assertAnswers();
+    }
+
+    @Test
+    void crashBackToTheStateOfACleanShutdownChecksEveryDocument() {
+        fixture.task.run();
+        restartCleanly();
+        fixture.store.setPayload(IndexFixture.row(1001, "{}"));
+        fixture.store.publish();
+        commitIndexAndCrash();
+        fixture.open();
+        fixture.task.run();
+        assertThat(fixture.task.rowsRead()).isEqualTo(POINTS + 1);
+        assertIndexed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000})
+    void cleanRestartCompletesASchemaChange(int replacedDocuments) throws IOException {
+        fixture.task.run();
+        fixture.define(fixture.schema.withIndex("n", IndexType.FLOAT));
+        if (replacedDocuments > 0) {
+            fixture.task.indexBatch(replacedDocuments);
+        }
+        restartCleanly();
+        fixture.task.run();
+        assertIndexed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damagedIndexGivesRightAnswersAndIsRebuilt(boolean restart) throws IOException {
+        fixture.store.checkpoint(0);
+        fixture.task.run();
+        if (restart) {
+            fixture.close();
+            fixture.open();
+        }
+        for (var path : fixture.indexDirectory.toFile().listFiles()) {
+            try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
+                for (long position = 100; position < file.length(); position += 400) {
+                    file.seek(position);
+                    file.write(0x55);
+                }
+            }
+        }
+        assertAnswers();
+        assertThat(fixture.index.pendingRows()).isEqualTo(POINTS);
+        fixture.task.run();
+        fixture.task.run();
+        assertIndexed();
+    }
+
+    @Test
+    void corruptPayloadIsReportedAndStopsIndexing() throws IOException {
+        Path path = Arrays.stream(
+                        fixture.store.directory().toFile().listFiles((_, name) -> name.startsWith("payload-")))
+                .sorted()
+                .toList()
+                .getFirst()
+                .toPath();
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(10_000);
+            file.write(new byte[100]);
+        }
+        fixture.scheduledDelaysNs.clear();
+        fixture.task.run();
+        assertThat(fixture.corruptions).singleElement().asString().contains(path.toString());
+        assertThat(fixture.scheduledDelaysNs).isEmpty();
+    }
+
+    @Test
+    void toleratedDamageIsLeftOutOfTheIndexAndFailsFilters() throws IOException {
+        fixture.store.checkpoint(0);
+        commitIndexAndCrash();
+        try (var file = new RandomAccessFile(
+                fixture.store.directory().resolve("payload-0").toFile(), "rw")) {
+            file.seek(10_000);
+            file.write(new byte[100]);
+        }
+        fixture.open();
+        fixture.store.damage().setPolicy(() -> true);
+        fixture.task.run();
+        assertThat(fixture.corruptions).isEmpty();
+        assertThat(fixture.index.pendingRows()).isZero();
+        assertThatThrownBy(this::assertAnswers).isInstanceOf(DamagedPointException.class);
+    }
+
+    @Test
+    void existingFieldsStayIndexedWhileAnotherIsBuilt() throws IOException {
+        fixture.task.run();
+        fixture.define(fixture.schema.withIndex("n", IndexType.FLOAT));
+        fixture.task.indexBatch(1000);
+        assertThat(fixture.index.pendingRows()).isEqualTo(POINTS - 1000);
+        assertThat(fixture.search(searcher -> searcher.select(TAGGED)).indexes())
+                .containsExactly("tag");
+        fixture.task.run();
+        assertIndexed();
+
+        fixture.define(CollectionSchema.empty());
+        fixture.scheduledDelaysNs.clear();
+        fixture.task.run();
+        assertThat(fixture.indexDirectory).doesNotExist();
+        assertThat(fixture.scheduledDelaysNs).isEmpty();
+    }
+
+    @Test
+    void fewWritesAreIndexedAfterASecond() {
+        fixture.task.run();
+        append(0, 3);
+        fixture.task.run();
+        assertThat(fixture.index.pendingRows()).isEqualTo(3);
+        fixture.nowNs += TimeUnit.SECONDS.toNanos(1);
+        fixture.task.run();
+        assertIndexed();
+    }
+
+    @Test
+    @Tag("extended")
+    void readersAreUnaffectedByConcurrentWritesFlushesAndMerges() {
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            for (int round = 0; round < 30; round++) {
+                append(round * 100, round * 100 + 200);
+                fixture.nowNs += TimeUnit.SECONDS.toNanos(2);
+                fixture.task.run();
+            }
+        });
+        try {
+            for (int i = 0; !writer.isDone(); i++) {
+                Filter filter = Filter.field("n").lt(i % POINTS);
+                assertThat(fixture.search(searcher -> searcher.select(filter).rows())
+                                .getCardinality())
+                        .isEqualTo(i % POINTS);
+                assertThat(fixture.search(searcher -> searcher.select(TAGGED).rows())
+                                .getCardinality())
+                        .isEqualTo(1000);
+            }
+        } finally {
+            writer.join();
+        }
+        assertThat(fixture.index.pendingRows()).isZero();
+    }
+
+    @Test
+    void cancellationPropagatesAndLeavesTheIndexIntact() {
+        fixture.task.run();
+        try (StoreView view = fixture.store.newView().begin();
+                PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, _ -> {
+                    throw new CancellationException();
+                })) {
+            assertThatThrownBy(() -> searcher.select(TAGGED)).isInstanceOf(CancellationException.class);
+        }
+        assertIndexed();
+    }
+
+    @Test
+    @Tag("slow")
+    void mergedSegmentsSpanSeveralBitmapContainers() throws IOException {
+        append(POINTS, 200_000);
+        for (int batch = 0; fixture.index.pendingRows() > 0; batch++) {
+            fixture.store.setPayload(IndexFixture.row(batch, "{}"));
+            fixture.store.publish();
+            fixture.task.indexBatch(batch < 12 ? 7001 : 200_000);
+        }
+        assertThat(fixture.search(searcher -> searcher.select(TAGGED))
+                        .candidates()
+                        .toArray())
+                .isEqualTo(
+                        IntStream.range(1000, 200_000).filter(n -> n % 4 == 1).toArray());
+    }
+
+    private void restartCleanly() {
+        fixture.store.checkpoint(0);
+        fixture.close();
+        fixture.open();
+    }
+
+    private void commitIndexAndCrash() {
+        fixture.nowNs += TimeUnit.MINUTES.toNanos(1);
+        fixture.task.run();
+        fixture.index.discard();
+        fixture.store.close();
+    }
+
+    private void append(int from, int to) {
+        for (int n = from; n < to; n++) {
+            fixture.store.put(IndexFixture.row(n, "{\"tag\":\"t" + n % 4 + "\",\"n\":" + n + "}")
+                    .putSparse(IndexFixture.SPARSE, new int[] {n % 2, 7}, new float[] {n, 1}));
+        }
+        fixture.store.publish();
+    }
+
+    private void assertIndexed() {
+        assertThat(fixture.index.pendingRows()).isZero();
+        // The view has ended, so reading any payload would fail.
+        RowSelection selection = fixture.search(searcher -> searcher.select(TAGGED));
+        assertThat(selection.indexes()).containsExactly("n", "tag");
+        assertThat(selection.rows().getCardinality()).isEqualTo(1000);
+    }
+
+    private void assertAnswers() {
+        fixture.search(searcher -> {
+            RowSelection tagged = searcher.select(TAGGED);
+            assertThat(searcher.orderBy(N, true, 3001L, 2, tagged))
+                    .containsExactly(new OrderedRow(3001, 3001L), new OrderedRow(2997, 2997L));
+            assertThat(searcher.orderBy(N, false, 1001.5, 1, tagged)).containsExactly(new OrderedRow(1005, 1005L));
+            assertThat(searcher.sparseTopK(0, new int[] {7, 1}, new float[] {0.5f, 2}, 1, tagged))
+                    .containsExactly(new ScoredRow(4997, 9994.5f));
+            assertThat(searcher.sparseTopK(0, new int[] {7}, new float[] {-1}, 1, tagged))
+                    .containsExactly(new ScoredRow(1001, -1));
+            assertThat(searcher.sparseTopK(0, new int[] {0}, new float[] {1}, 1, tagged))
+                    .isEmpty();
+            assertThat(searcher.sparseStatistics(0, new int[] {7, 1, 9}).frequencies())
+                    .containsExactly(POINTS, POINTS / 2, 0);
+            assertThat(searcher.indexedPoints(N)).isEqualTo(POINTS);
+            Map<Object, Long> facets = new HashMap<>();
+            searcher.facet(PayloadPath.parse("tag"), tagged, facets::put);
+            return assertThat(facets).isEqualTo(Map.of("t1", 1000L));
+        });
+    }
+}
