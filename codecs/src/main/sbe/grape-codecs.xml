@@ -490,7 +490,7 @@
         <field name="isDiskLimit" id="12" type="BooleanType" description="Set by the leader: whether storageLimit comes from free disk space instead of a budget"/>
         <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
         <data name="shards" id="13" type="varDataEncoding" description="Bit set of the target shards, lowest bit first; the group must own them all"/>
-        <data name="operations" id="14" type="varDataEncoding" description="CBOR array of operations"/>
+        <data name="operations" id="14" type="varDataEncoding" description="Update body; see docs/reference/storage-formats.md"/>
     </sbe:message>
 
     <sbe:message name="UpdateReply" id="231" description="Confirms that an Update is committed and applied">

@@ -28,9 +28,10 @@ import io.grape.codecs.sbe.UpdateReplyEncoder;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.UpdateBatches;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.log.LogDecoder;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Sharding;
@@ -88,7 +89,7 @@ class UpdateScenario extends ClientFixture {
         update.getShards(shards, 0, shards.length);
         byte[] body = new byte[update.operationsLength()];
         update.getOperations(body, 0, body.length);
-        return new Received(update.groupId(), BitSet.valueOf(shards), UpdateBatches.decode(body), body.length);
+        return new Received(update.groupId(), BitSet.valueOf(shards), LogDecoder.updates(body), body.length);
     }
 
     private void accept(FakeNode node, Request request) {
@@ -355,7 +356,7 @@ class UpdateScenario extends ClientFixture {
         cluster.script = this::accept;
         startNodes(1);
         // The node accepts 64 KiB. The estimates of the first two exceed that, but their encodings do not.
-        Update upsert = Update.upsert(points(LongStream.range(0, 1_100).toArray(), 1));
+        Update upsert = Update.upsert(points(LongStream.range(0, 1_500).toArray(), 1));
         Update delete = Update.delete(ids(LongStream.range(0, 15_000).toArray()));
         assertThat(UpdateBatches.maxSize(upsert)).isGreaterThan(cluster.maxMessageLength);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
@@ -388,7 +389,7 @@ class UpdateScenario extends ClientFixture {
         ShardKey key = ShardKey.of("acme");
         int shard = TABLE.shardOf(id, new StoredIds(key).keyRecord().high(), 0);
         int destination = 3 - TABLE.groupOf(shard);
-        Update upsert = Update.upsert(points(LongStream.range(0, 1_100).toArray(), 1));
+        Update upsert = Update.upsert(points(LongStream.range(0, 1_500).toArray(), 1));
         try (GrapeClient client = connect(config -> {})) {
             cluster.script = (node, request) -> {
                 cluster.table = TABLE.withOwner(shard, destination);

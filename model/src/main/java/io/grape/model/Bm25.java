@@ -14,12 +14,13 @@ public record Bm25(double k, double b, double averageLength, TextAnalysis analys
     public static final Bm25 DEFAULT = new Bm25(1.2, 0.75, 256, TextAnalysis.language("english"));
 
     public Bm25 {
-        if (!(k >= 0
+        boolean isValid = k >= 0
                 && k <= 1000
                 && b >= 0
                 && b <= 1
                 && averageLength >= Float.MIN_NORMAL
-                && Double.isFinite(averageLength))) {
+                && Double.isFinite(averageLength);
+        if (!isValid && Validation.isEnabled()) {
             throw ModelException.invalid("BM25 has k=" + k + ", b=" + b + " and avg_len=" + averageLength
                     + ", but needs k from 0 to 1000, b from 0 to 1 and a positive avg_len");
         }

@@ -31,7 +31,9 @@ public final class Checks {
         if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte) {
             return value.longValue();
         }
-        finite(name, value);
+        if (Validation.isEnabled()) {
+            finite(name, value);
+        }
         return value.doubleValue();
     }
 

@@ -13,7 +13,7 @@ public record GeoPoint(double lat, double lon) {
     private static final double MEAN_EARTH_RADIUS_METERS = 6_371_008.8;
 
     public GeoPoint {
-        if (!isValid(lat, lon)) {
+        if (!isValid(lat, lon) && Validation.isEnabled()) {
             throw ModelException.malformed("location has lat=" + lat + " and lon=" + lon
                     + ", but needs lat from -90 to 90 and lon from -180 to 180");
         }

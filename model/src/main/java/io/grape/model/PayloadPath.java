@@ -26,7 +26,7 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
     /** Enters a member of an object. */
     public record Key(String name) implements Step {
         public Key {
-            if (name.contains("\"")) {
+            if (Validation.isEnabled() && name.contains("\"")) {
                 throw ModelException.malformed(
                         "key " + Checks.quote(name) + " of a path must not contain a double quote");
             }
@@ -35,7 +35,9 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
     /** Enters one element of an array, counted from 0. */
     public record Index(int index) implements Step {
         public Index {
-            Checks.range("array index", index, 0, 999_999_999);
+            if (Validation.isEnabled()) {
+                Checks.range("array index", index, 0, 999_999_999);
+            }
         }
     }
     /** Enters every element of an array. */
@@ -43,9 +45,11 @@ public record PayloadPath(List<Step> steps) implements Comparable<PayloadPath> {
 
     public PayloadPath {
         steps = List.copyOf(steps);
-        Checks.range("number of steps in a payload path", steps.size(), 1, MAX_STEPS);
-        if (!(steps.get(0) instanceof Key)) {
-            throw ModelException.malformed("a payload path must start with a key, not with an array step");
+        if (Validation.isEnabled()) {
+            Checks.range("number of steps in a payload path", steps.size(), 1, MAX_STEPS);
+            if (!(steps.get(0) instanceof Key)) {
+                throw ModelException.malformed("a payload path must start with a key, not with an array step");
+            }
         }
     }
 

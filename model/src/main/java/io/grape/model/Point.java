@@ -20,7 +20,9 @@ import tools.jackson.databind.node.ObjectNode;
 public record Point(PointId id, Map<String, Vector> vectors, ObjectNode payload) {
     public Point {
         vectors = Checks.sorted(vectors);
-        Payloads.check(payload);
+        if (Validation.isEnabled()) {
+            Payloads.check(payload);
+        }
     }
 
     /** Returns a point without vectors or payload. */

@@ -69,13 +69,15 @@ public record TextAnalysis(
     }
 
     public TextAnalysis {
-        Checks.range("min_token_len", minTokenLength, 0, Integer.MAX_VALUE);
-        Checks.range("max_token_len", maxTokenLength, Math.max(1, minTokenLength), Integer.MAX_VALUE);
         stopwordLanguages = List.copyOf(stopwordLanguages);
         stopwords = List.copyOf(stopwords);
-        stopwordLanguages.forEach(TextAnalysis::checkLanguage);
-        if (stemmer != null) {
-            checkLanguage(stemmer);
+        if (Validation.isEnabled()) {
+            Checks.range("min_token_len", minTokenLength, 0, Integer.MAX_VALUE);
+            Checks.range("max_token_len", maxTokenLength, Math.max(1, minTokenLength), Integer.MAX_VALUE);
+            stopwordLanguages.forEach(TextAnalysis::checkLanguage);
+            if (stemmer != null) {
+                checkLanguage(stemmer);
+            }
         }
     }
 

@@ -47,7 +47,9 @@ public sealed interface Vector extends VectorInput {
     /** A value for every dimension. The schema checks the number of dimensions. */
     record Dense(float[] values) implements Vector {
         public Dense {
-            checkFinite(values);
+            if (Validation.isEnabled()) {
+                checkFinite(values);
+            }
         }
 
         @Override
@@ -73,8 +75,10 @@ public sealed interface Vector extends VectorInput {
                 throw ModelException.invalid("sparse vector has " + indices.length + " indices and " + values.length
                         + " values; give one value per index");
             }
-            Checks.range("number of sparse vector components", values.length, 0, MAX_COMPONENTS);
-            checkFinite(values);
+            if (Validation.isEnabled()) {
+                Checks.range("number of sparse vector components", values.length, 0, MAX_COMPONENTS);
+                checkFinite(values);
+            }
             // Flipping the sign bit makes the signed sort order the indices as unsigned.
             long[] entries = new long[indices.length];
             for (int i = 0; i < entries.length; i++) {
@@ -87,7 +91,7 @@ public sealed interface Vector extends VectorInput {
             for (int i = 0; i < entries.length; i++) {
                 indices[i] = (int) (entries[i] >> 32) ^ Integer.MIN_VALUE;
                 values[i] = Float.intBitsToFloat((int) entries[i]);
-                if (i > 0 && indices[i] == indices[i - 1]) {
+                if (i > 0 && indices[i] == indices[i - 1] && Validation.isEnabled()) {
                     throw ModelException.invalid("sparse vector repeats index " + Integer.toUnsignedString(indices[i])
                             + "; indices must be unique");
                 }
@@ -115,17 +119,19 @@ public sealed interface Vector extends VectorInput {
     /** One or more rows of equal length, compared by MaxSim; see Khattab and Zaharia (2020). */
     record Multi(float[][] rows) implements Vector {
         public Multi {
-            Checks.range(
-                    "number of multi-vector components",
-                    rows.length == 0 ? 0 : (long) rows.length * rows[0].length,
-                    1,
-                    MAX_COMPONENTS);
-            for (float[] row : rows) {
-                if (row.length != rows[0].length) {
-                    throw ModelException.invalid("multi-vector has rows of " + rows[0].length + " and " + row.length
-                            + " dimensions; all rows must have the same length");
+            if (Validation.isEnabled()) {
+                Checks.range(
+                        "number of multi-vector components",
+                        rows.length == 0 ? 0 : (long) rows.length * rows[0].length,
+                        1,
+                        MAX_COMPONENTS);
+                for (float[] row : rows) {
+                    if (row.length != rows[0].length) {
+                        throw ModelException.invalid("multi-vector has rows of " + rows[0].length + " and " + row.length
+                                + " dimensions; all rows must have the same length");
+                    }
+                    checkFinite(row);
                 }
-                checkFinite(row);
             }
         }
         /** Returns the length of each row. */
@@ -152,7 +158,9 @@ public sealed interface Vector extends VectorInput {
     /** Text that stands for a sparse vector. Use the same options for points and queries. */
     record Text(String text, Bm25 options) implements Vector {
         public Text {
-            Checks.range("length of the text to embed", text.length(), 0, TextAnalysis.MAX_TEXT_LENGTH);
+            if (Validation.isEnabled()) {
+                Checks.range("length of the text to embed", text.length(), 0, TextAnalysis.MAX_TEXT_LENGTH);
+            }
         }
     }
 }

@@ -3,10 +3,10 @@ package io.grape.benchmarks.micro;
 import io.grape.gateway.grpc.RequestTrees;
 import io.grape.gateway.http.JsonBody;
 import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateBatches;
 import io.grape.model.json.UpdateCodec;
 import io.grape.model.json.UpdateRequests;
-import io.grape.model.log.UpdateReader;
+import io.grape.model.log.LogDecoder;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.qdrant.client.PointIdFactory;
@@ -59,7 +59,6 @@ public class UpsertCodecBenchmark {
 
     private final Semaphore bufferBytes = new Semaphore(Integer.MAX_VALUE);
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
-    private final UpdateReader replica = new UpdateReader();
     private byte[] protobuf;
     private byte[] json;
 
@@ -111,6 +110,6 @@ public class UpsertCodecBenchmark {
         Updates.checkPayloads(upsert);
         frame.checkLimit(Math.toIntExact(UpdateBatches.maxSize(upsert)));
         int length = UpdateBatches.write(List.of(upsert), frame, 0);
-        return replica.read(new UnsafeBuffer(frame, 0, length));
+        return LogDecoder.updates(new UnsafeBuffer(frame, 0, length));
     }
 }

@@ -7,6 +7,7 @@ import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.Scalars;
+import io.grape.model.Validation;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -133,14 +134,18 @@ public sealed interface Filter {
     /** At least {@code count} filters match. */
     record AtLeast(int count, List<Filter> filters) implements Filter {
         public AtLeast {
-            Checks.range("min_count", count, 1, Integer.MAX_VALUE);
+            if (Validation.isEnabled()) {
+                Checks.range("min_count", count, 1, Integer.MAX_VALUE);
+            }
             filters = FilterLimits.checkChildren(filters);
         }
     }
     /** The point's id is listed. */
     record HasId(List<PointId> ids) implements Filter {
         public HasId {
-            Checks.range("number of ids in a filter", ids.size(), 0, MAX_VALUES);
+            if (Validation.isEnabled()) {
+                Checks.range("number of ids in a filter", ids.size(), 0, MAX_VALUES);
+            }
             ids = List.copyOf(ids);
         }
     }
@@ -149,8 +154,10 @@ public sealed interface Filter {
     /** SipHash-2-4 of the id, modulo {@code total}, equals {@code index}. */
     record Slice(int total, int index) implements Filter {
         public Slice {
-            Checks.range("slice total", total, 1, Integer.MAX_VALUE);
-            Checks.range("slice index", index, 0, total - 1L);
+            if (Validation.isEnabled()) {
+                Checks.range("slice total", total, 1, Integer.MAX_VALUE);
+                Checks.range("slice index", index, 0, total - 1L);
+            }
         }
     }
 
@@ -184,7 +191,9 @@ public sealed interface Filter {
     /** The field contains {@code text}, in the sense of {@code mode}. */
     record MatchText(PayloadPath path, String text, TextMode mode) implements OnField {
         public MatchText {
-            FilterLimits.checkTextLength(text.length());
+            if (Validation.isEnabled()) {
+                FilterLimits.checkTextLength(text.length());
+            }
         }
     }
     /** How text is matched. A text index on the field changes the meaning. */
@@ -199,14 +208,18 @@ public sealed interface Filter {
     /** Some number is within the bounds, compared exactly; see {@link Scalars}. */
     record Range(PayloadPath path, Bounds<Number> bounds) implements OnField {
         public Range {
-            bounds.present().forEach(bound -> Checks.finite("range bound", bound));
+            if (Validation.isEnabled()) {
+                bounds.present().forEach(bound -> Checks.finite("range bound", bound));
+            }
             bounds = bounds.map(Scalars::canonical);
         }
     }
     /** Some datetime string is within the bounds, of which there is at least one. */
     record DatetimeRange(PayloadPath path, Bounds<Instant> bounds) implements OnField {
         public DatetimeRange {
-            Checks.notEmpty("datetime range", bounds.present()).forEach(Datetimes::check);
+            if (Validation.isEnabled()) {
+                Checks.notEmpty("datetime range", bounds.present()).forEach(Datetimes::check);
+            }
         }
     }
     /** Some value's count is within the bounds: an array's length, 0 if null or missing, otherwise 1. */
@@ -218,7 +231,7 @@ public sealed interface Filter {
     /** Some location is strictly inside the circle. */
     record GeoRadius(PayloadPath path, GeoPoint center, double radiusMeters) implements OnField {
         public GeoRadius {
-            if (!(radiusMeters >= 0 && Double.isFinite(radiusMeters))) {
+            if (Validation.isEnabled() && !(radiusMeters >= 0 && Double.isFinite(radiusMeters))) {
                 throw ModelException.invalid("radius is " + radiusMeters + " m, but must be finite and not negative");
             }
         }
@@ -230,11 +243,14 @@ public sealed interface Filter {
         public GeoPolygon {
             exterior = ring(exterior);
             interiors = interiors.stream().map(GeoPolygon::ring).toList();
-            Checks.range("number of polygon vertices", FilterLimits.vertices(exterior, interiors), 0, MAX_VALUES);
+            if (Validation.isEnabled()) {
+                Checks.range("number of polygon vertices", FilterLimits.vertices(exterior, interiors), 0, MAX_VALUES);
+            }
         }
 
         private static List<GeoPoint> ring(List<GeoPoint> points) {
-            if (points.size() < 4 || !points.getFirst().equals(points.getLast())) {
+            if (Validation.isEnabled()
+                    && (points.size() < 4 || !points.getFirst().equals(points.getLast()))) {
                 throw ModelException.invalid("polygon ring has " + points.size()
                         + " points, but needs at least 4, of which the last equals the first");
             }
@@ -256,14 +272,20 @@ public sealed interface Filter {
         if (integer != null) {
             return integer;
         }
+        if (!Validation.isEnabled()) {
+            return value;
+        }
         throw ModelException.malformed(
                 "cannot match " + value + ": expected a string or a 64-bit integer; use a range for other numbers");
     }
 
     private static List<Object> operands(List<Object> values) {
-        Checks.range("number of values in a filter", values.size(), 0, MAX_VALUES);
+        if (Validation.isEnabled()) {
+            Checks.range("number of values in a filter", values.size(), 0, MAX_VALUES);
+        }
         List<Object> operands = values.stream().map(Filter::operand).toList();
-        if (operands.stream().map(String.class::isInstance).distinct().count() > 1) {
+        if (Validation.isEnabled()
+                && operands.stream().map(String.class::isInstance).distinct().count() > 1) {
             throw ModelException.malformed("match list mixes strings and integers; use one condition for each type");
         }
         return operands;

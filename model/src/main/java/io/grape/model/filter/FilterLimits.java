@@ -3,6 +3,7 @@ package io.grape.model.filter;
 import io.grape.model.Checks;
 import io.grape.model.GeoPoint;
 import io.grape.model.TextAnalysis;
+import io.grape.model.Validation;
 import java.util.List;
 
 /** Enforces the size and depth limits whenever filters are combined, so that no oversized filter can exist. */
@@ -16,7 +17,9 @@ final class FilterLimits {
 
     /** Checks a filter with the given children, and returns an immutable copy of them. */
     static List<Filter> checkChildren(List<Filter> children) {
-        new FilterLimits().visit(children, 2);
+        if (Validation.isEnabled()) {
+            new FilterLimits().visit(children, 2);
+        }
         return List.copyOf(children);
     }
 

@@ -17,8 +17,8 @@ import tools.jackson.dataformat.cbor.CBORParser;
  * Reads a JSON or CBOR request into a tree whose vectors are {@link PackedArray}s.
  *
  * <p>A vector is recognized by its whole path from the root, so numbers in payloads, filters and id lists stay exact.
- * This class validates nothing: a value of an unexpected shape becomes ordinary nodes, which the decoders report. Log
- * entries are read this way too, so the tree must always decode exactly as Jackson's own would.
+ * This class validates nothing: a value of an unexpected shape becomes ordinary nodes, which the decoders report.
+ * The tree decodes exactly as Jackson's own would.
  */
 public final class RequestReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -38,9 +39,9 @@ public final class SchemaCodec {
             "payload",
             "hnsw_config",
             "wal_config",
-            StrictMode.OPTION,
             "optimizers_config",
-            "quantization_config");
+            "quantization_config",
+            StrictMode.OPTION);
     private static final List<String> VECTOR_OPTIONS =
             List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
     private static final List<String> INDEX_OPTIONS = List.of(
@@ -87,7 +88,15 @@ public final class SchemaCodec {
 
     /** Decodes the body that creates a collection. */
     public static CollectionSchema decode(JsonNode tree) {
-        Input in = Input.of(tree);
+        return schema(Input.of(tree), SchemaCodec::collectionOptions);
+    }
+
+    /** Decodes a result of {@link #encode} from a log entry or file. Its strict mode settings are taken as they are. */
+    public static CollectionSchema decodeStored(JsonNode tree) {
+        return schema(Input.of(tree), in -> options(in, COLLECTION_OPTIONS));
+    }
+
+    private static CollectionSchema schema(Input in, Function<Input, ObjectNode> options) {
         in.refuse("init_from", "copy the points with scroll and upsert");
         Input vectors = in.get("vectors");
         boolean single = vectors.node().path("size").isNumber()
@@ -110,7 +119,7 @@ public final class SchemaCodec {
                 indexes,
                 in.get("default_ef").or(0, Input::count),
                 in.get("metadata").payloadOrEmpty(),
-                collectionOptions(in),
+                options.apply(in),
                 in.get("sharding_method").or(Sharding.BY_ID, SchemaCodec::sharding),
                 null);
         return in.has("expiry_field") ? schema.withExpiry(in.get("expiry_field").string()) : schema;

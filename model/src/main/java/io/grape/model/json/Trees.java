@@ -73,7 +73,12 @@ public final class Trees {
     }
     /** Writes JSON text. */
     public static String toJson(JsonNode tree) {
-        return new String(write(JSON, tree), StandardCharsets.UTF_8);
+        return new String(toJsonBytes(tree), StandardCharsets.UTF_8);
+    }
+
+    /** Writes compact JSON in UTF-8. */
+    public static byte[] toJsonBytes(JsonNode tree) {
+        return write(JSON, tree);
     }
     /** Streams UTF-8 JSON, in which stored payloads keep their white space, and closes the stream. */
     public static void writeJson(JsonNode tree, OutputStream out) {
@@ -96,23 +101,11 @@ public final class Trees {
         return value == null ? object : object.set(name, scalar(value));
     }
 
-    static void writeCbor(JsonNode tree, OutputStream out) {
-        try {
-            CBOR.writeValue(out, tree);
-        } catch (JacksonException cause) {
-            throw cannotEncode(cause);
-        }
-    }
-
     private static byte[] write(ObjectMapper mapper, JsonNode tree) {
         try {
             return mapper.writeValueAsBytes(tree);
         } catch (JacksonException cause) {
-            throw cannotEncode(cause);
+            throw ModelException.malformed("the value cannot be encoded: " + cause.getOriginalMessage());
         }
-    }
-
-    private static ModelException cannotEncode(JacksonException cause) {
-        return ModelException.malformed("the value cannot be encoded: " + cause.getOriginalMessage());
     }
 }

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The syntax of write operations: an object whose one member names the operation, as in a Qdrant batch.
  *
  * <p>Grape adds {@code increment: {key, by}}, {@code append: {key, values}} and, in any body, {@code if_version}.
- * The native protocol and the change feed also have {@code change_shard_key: {shard_key, action}}.
+ * The printed change feed also has {@code change_shard_key: {shard_key, action}}.
  */
 public final class UpdateCodec {
     private UpdateCodec() {}

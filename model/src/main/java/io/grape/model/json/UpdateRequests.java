@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
  * Decodes the operations of a new write, and rejects every member that {@link UpdateCodec} would ignore. Such a member
  * may be a misspelt or misplaced condition, without which the write would change more than the caller meant.
  *
- * <p>A null member counts as absent, because Qdrant's clients send null for options that are not set. Committed entries
- * must not be decoded with this class, whose rules may become stricter. Thread-safe. All methods throw
+ * <p>A null member counts as absent, because Qdrant's clients send null for options that are not set.
+ * Thread-safe. All methods throw
  * {@link ModelException} for invalid input.
  */
 public final class UpdateRequests {
@@ -25,7 +25,6 @@ public final class UpdateRequests {
     private static final Set<String> RESULT_MEMBERS = Set.of("version", "score", "order_value");
 
     private static final Map<String, List<String>> OPERATIONS = Map.ofEntries(
-            Map.entry("change_shard_key", List.of("action", "shard_key")),
             Map.entry("upsert", List.of("points", "batch", "update_filter", "update_mode", "if_version", "shard_key")),
             Map.entry("update_vectors", List.of("points", "update_filter", "if_version", "shard_key")),
             Map.entry("delete", List.of("points", "filter", "if_version", "shard_key")),
@@ -84,11 +83,6 @@ public final class UpdateRequests {
     private static Update operation(Input tagged) {
         // This would bypass the bounded steps in which a client deletes a key.
         tagged.refuse("change_shard_key", "create or delete the shard key in a request of its own");
-        return nativeOperation(tagged);
-    }
-
-    /** Also accepts the operations that exist only in the native protocol. */
-    static Update nativeOperation(Input tagged) {
         // Decoding comes first, so that the checks can rely on the types.
         Update update = UpdateCodec.update(tagged);
         checkNothingIgnored(tagged);
@@ -96,7 +90,7 @@ public final class UpdateRequests {
     }
 
     /** Rejects the members that were ignored in decoding an operation. */
-    public static void checkNothingIgnored(Input tagged) {
+    private static void checkNothingIgnored(Input tagged) {
         OPERATIONS.forEach((operation, members) -> {
             if (tagged.has(operation)) {
                 checkMembers(tagged, List.of(operation), PARAMETERS);

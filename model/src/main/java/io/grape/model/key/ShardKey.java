@@ -2,6 +2,7 @@ package io.grape.model.key;
 
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
+import io.grape.model.Validation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -46,12 +47,14 @@ public sealed interface ShardKey {
         private static final byte TAG = 1;
 
         public Text {
-            byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-            Checks.range("length of a shard key in bytes", utf8.length, 0, MAX_BYTES);
-            if (!new String(utf8, StandardCharsets.UTF_8).equals(text)) {
-                // UTF-8 replaces unpaired surrogates, which would make different keys equal.
-                throw ModelException.invalid(
-                        "shard key " + Checks.quote(text) + " has an unpaired surrogate; use valid Unicode");
+            if (Validation.isEnabled()) {
+                byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+                Checks.range("length of a shard key in bytes", utf8.length, 0, MAX_BYTES);
+                if (!new String(utf8, StandardCharsets.UTF_8).equals(text)) {
+                    // UTF-8 replaces unpaired surrogates, which would make different keys equal.
+                    throw ModelException.invalid(
+                            "shard key " + Checks.quote(text) + " has an unpaired surrogate; use valid Unicode");
+                }
             }
         }
 

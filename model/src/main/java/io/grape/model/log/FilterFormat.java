@@ -1,148 +1,152 @@
 package io.grape.model.log;
 
-import io.grape.model.Datetimes;
 import io.grape.model.GeoPoint;
-import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.filter.Bounds;
-import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.Input;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import tools.jackson.databind.JsonNode;
 
-/** Reads the filters in log entries. */
+/** The binary form of filters. Decoding flattens nested conjunctions and disjunctions. */
 final class FilterFormat {
+    /** Bounds the recursion of the decoder. The model has a lower limit, which is not part of the format. */
+    private static final int MAX_DEPTH = 128;
+
+    private static final int AND = 0;
+    private static final int OR = 1;
+    private static final int NOT = 2;
+    private static final int AT_LEAST = 3;
+    private static final int HAS_ID = 4;
+    private static final int HAS_VECTOR = 5;
+    private static final int SLICE = 6;
+    private static final int FIELD = 7;
+
+    // The tests of a field.
+    private static final int MATCH = 0;
+    private static final int MATCH_ANY = 1;
+    private static final int MATCH_EXCEPT = 2;
+    private static final int PREFIX = 3;
+    private static final int TEXT = 4;
+    private static final int RANGE = 5;
+    private static final int DATETIME_RANGE = 6;
+    private static final int VALUES_COUNT = 7;
+    private static final int IS_EMPTY = 8;
+    private static final int IS_NULL = 9;
+    private static final int CIRCLE = 10;
+    private static final int BOX = 11;
+    private static final int POLYGON = 12;
+    private static final int NESTED = 13;
+
+    private static final List<Filter.TextMode> TEXT_MODES =
+            List.of(Filter.TextMode.ALL, Filter.TextMode.ANY, Filter.TextMode.PHRASE);
+
     private FilterFormat() {}
 
-    static Filter filter(Input in) {
-        return in.isPresent() ? clauses(in) : Filter.all();
+    static void write(BodyWriter out, Filter filter) {
+        switch (filter) {
+            case Filter.And and -> out.u8(AND).list(and.filters(), FilterFormat::write);
+            case Filter.Or or -> out.u8(OR).list(or.filters(), FilterFormat::write);
+            case Filter.Not not -> write(out.u8(NOT), not.filter());
+            case Filter.AtLeast some -> out.u8(AT_LEAST).varint(some.count()).list(some.filters(), FilterFormat::write);
+            case Filter.HasId has -> out.u8(HAS_ID).list(has.ids(), PointFormat::writeId);
+            case Filter.HasVector has -> out.u8(HAS_VECTOR).string(has.name());
+            case Filter.Slice slice -> out.u8(SLICE).varint(slice.total()).varint(slice.index());
+            case Filter.OnField field -> writeTest(out.u8(FIELD).put(field.path(), ValueFormat::writePath), field);
+        }
     }
 
-    private static Filter clauses(Input in) {
-        in.allowOnly("must", "should", "must_not", "min_should");
-        List<Filter> all = new ArrayList<>(in.get("must").oneOrMany(FilterFormat::condition));
-        List<Filter> should = in.get("should").oneOrMany(FilterFormat::condition);
-        if (!should.isEmpty()) {
-            all.add(Filter.anyOf(should));
-        }
-        List<Filter> mustNot = in.get("must_not").oneOrMany(FilterFormat::condition);
-        if (!mustNot.isEmpty()) {
-            all.add(Filter.not(Filter.anyOf(mustNot)));
-        }
-        Input some = in.get("min_should");
-        if (some.isPresent()) {
-            all.add(new Filter.AtLeast(
-                    some.get("min_count").count(), some.get("conditions").list(FilterFormat::condition)));
-        }
-        return Filter.allOf(all);
+    static Filter read(BodyReader in) {
+        return read(in, 1);
     }
 
-    private static Filter condition(Input in) {
-        if (in.has("key")) {
-            return field(in);
-        }
-        String[] kinds = {"has_id", "has_vector", "slice", "is_empty", "is_null", "nested"};
-        if (Arrays.stream(kinds).noneMatch(in::has)) {
-            return clauses(in);
-        }
-        in.allowOnly(kinds);
-        String kind = in.variant(kinds);
-        Input body = in.get(kind);
-        return switch (kind) {
-            case "has_id" -> Filter.hasId(body.list(PointFormat::id));
-            case "has_vector" -> Filter.hasVector(body.string());
-            case "slice" ->
-                Filter.slice(body.get("total").count(), body.get("index").count());
-            case "is_empty" -> new Filter.IsEmpty(body.get("key").path());
-            case "is_null" -> new Filter.IsNull(body.get("key").path(), false);
-            default -> new Filter.Nested(body.get("key").path(), clauses(body.get("filter")));
+    private static Filter read(BodyReader in, int depth) {
+        in.require(depth <= MAX_DEPTH, "a filter of at most " + MAX_DEPTH + " levels");
+        in.charge(BatchHeap.CONDITION_BYTES);
+        Function<BodyReader, Filter> child = reader -> read(reader, depth + 1);
+        return switch (in.u8()) {
+            case AND -> Filter.allOf(in.list(child));
+            case OR -> Filter.anyOf(in.list(child));
+            case NOT -> new Filter.Not(child.apply(in));
+            case AT_LEAST -> new Filter.AtLeast(in.count(), in.list(child));
+            case HAS_ID -> new Filter.HasId(in.list(PointFormat::readId));
+            case HAS_VECTOR -> new Filter.HasVector(in.string());
+            case SLICE -> new Filter.Slice(in.count(), in.count());
+            case FIELD -> readTest(in, ValueFormat.readPath(in), child);
+            default -> throw in.expected("the tag of a filter");
         };
     }
 
-    /** Decodes a key with its tests, all of which must hold. */
-    private static Filter field(Input in) {
-        in.allowOnly(
-                "key",
-                "match",
-                "range",
-                "values_count",
-                "geo_radius",
-                "geo_bounding_box",
-                "geo_polygon",
-                "is_empty",
-                "is_null");
-        PayloadPath path = in.get("key").path();
-        List<Filter> tests = in.node().propertyNames().stream()
-                .filter(name -> !name.equals("key") && in.has(name))
-                .map(name -> test(path, name, in.get(name)))
-                .toList();
-        if (tests.isEmpty()) {
-            throw ModelException.invalid(in + " has a key but no test; add one, such as match or range");
+    private static void writeTest(BodyWriter out, Filter.OnField field) {
+        switch (field) {
+            case Filter.Match match -> ValueFormat.writeScalar(out.u8(MATCH), match.value());
+            case Filter.MatchAny any -> out.u8(MATCH_ANY).list(any.values(), ValueFormat::writeScalar);
+            case Filter.MatchExcept except -> out.u8(MATCH_EXCEPT).list(except.values(), ValueFormat::writeScalar);
+            case Filter.MatchPrefix match -> out.u8(PREFIX).string(match.prefix());
+            case Filter.MatchText match -> out.u8(TEXT).string(match.text()).code(match.mode(), TEXT_MODES);
+            case Filter.Range range -> writeBounds(out.u8(RANGE), range.bounds(), ValueFormat::writeScalar);
+            case Filter.DatetimeRange range ->
+                writeBounds(out.u8(DATETIME_RANGE), range.bounds(), ValueFormat::writeInstant);
+            case Filter.ValuesCount count -> writeBounds(out.u8(VALUES_COUNT), count.bounds(), BodyWriter::signed);
+            case Filter.IsEmpty unused -> out.u8(IS_EMPTY);
+            case Filter.IsNull isNull -> out.u8(IS_NULL).bool(isNull.inArrays());
+            case Filter.GeoRadius circle ->
+                out.u8(CIRCLE).put(circle.center(), FilterFormat::writeLocation).f64(circle.radiusMeters());
+            case Filter.GeoBox box ->
+                out.u8(BOX)
+                        .put(box.topLeft(), FilterFormat::writeLocation)
+                        .put(box.bottomRight(), FilterFormat::writeLocation);
+            case Filter.GeoPolygon polygon ->
+                out.u8(POLYGON)
+                        .put(polygon.exterior(), FilterFormat::writeRing)
+                        .list(polygon.interiors(), FilterFormat::writeRing);
+            case Filter.Nested nested -> write(out.u8(NESTED), nested.filter());
         }
-        return Filter.allOf(tests);
     }
 
-    private static Filter test(PayloadPath path, String name, Input in) {
-        return switch (name) {
-            case "match" -> match(path, in);
-            case "range" ->
-                in.node().valueStream().anyMatch(JsonNode::isString)
-                        ? new Filter.DatetimeRange(path, bounds(in, FilterFormat::datetime))
-                        : new Filter.Range(path, bounds(in, Input::exactNumber));
-            case "values_count" -> new Filter.ValuesCount(path, bounds(in, Input::integer));
-            case "geo_radius" ->
-                new Filter.GeoRadius(
-                        path, location(in.get("center")), in.get("radius").float64());
-            case "geo_bounding_box" ->
-                new Filter.GeoBox(path, location(in.get("top_left")), location(in.get("bottom_right")));
-            case "geo_polygon" ->
-                new Filter.GeoPolygon(
-                        path, ring(in.get("exterior")), in.get("interiors").optionalList(FilterFormat::ring));
-            default -> {
-                Filter test = name.equals("is_empty") ? new Filter.IsEmpty(path) : new Filter.IsNull(path, true);
-                yield in.bool() ? test : Filter.not(test);
-            }
+    private static Filter readTest(BodyReader in, PayloadPath path, Function<BodyReader, Filter> child) {
+        return switch (in.u8()) {
+            case MATCH -> new Filter.Match(path, ValueFormat.readScalar(in));
+            case MATCH_ANY -> new Filter.MatchAny(path, in.list(ValueFormat::readScalar));
+            case MATCH_EXCEPT -> new Filter.MatchExcept(path, in.list(ValueFormat::readScalar));
+            case PREFIX -> new Filter.MatchPrefix(path, in.string());
+            case TEXT -> new Filter.MatchText(path, in.string(), in.code(TEXT_MODES));
+            case RANGE -> new Filter.Range(path, readBounds(in, ValueFormat::readNumber));
+            case DATETIME_RANGE -> new Filter.DatetimeRange(path, readBounds(in, ValueFormat::readInstant));
+            case VALUES_COUNT -> new Filter.ValuesCount(path, readBounds(in, BodyReader::signed));
+            case IS_EMPTY -> new Filter.IsEmpty(path);
+            case IS_NULL -> new Filter.IsNull(path, in.bool());
+            case CIRCLE -> new Filter.GeoRadius(path, readLocation(in), in.f64());
+            case BOX -> new Filter.GeoBox(path, readLocation(in), readLocation(in));
+            case POLYGON -> new Filter.GeoPolygon(path, readRing(in), in.list(FilterFormat::readRing));
+            case NESTED -> new Filter.Nested(path, child.apply(in));
+            default -> throw in.expected("the tag of a test");
         };
     }
 
-    private static Filter match(PayloadPath path, Input in) {
-        String kind = in.variant("value", "any", "except", "prefix", "text", "text_any", "phrase");
-        Input operand = in.get(kind);
-        Field field = new Field(path);
-        return switch (kind) {
-            case "value" -> new Filter.Match(path, operand.key());
-            case "any" -> field.in(operand.list(Input::key));
-            case "except" -> field.except(operand.list(Input::key));
-            case "prefix" -> field.startsWith(operand.string());
-            case "text" -> field.text(operand.string());
-            case "text_any" -> field.textAny(operand.string());
-            default -> field.phrase(operand.string());
-        };
+    private static <T> void writeBounds(BodyWriter out, Bounds<T> bounds, BiConsumer<BodyWriter, T> format) {
+        out.optional(bounds.gt(), format).optional(bounds.gte(), format);
+        out.optional(bounds.lt(), format).optional(bounds.lte(), format);
     }
 
-    private static Instant datetime(Input in) {
-        return Datetimes.parse(in.string());
+    private static <T> Bounds<T> readBounds(BodyReader in, Function<BodyReader, T> format) {
+        return new Bounds<>(in.optional(format), in.optional(format), in.optional(format), in.optional(format));
     }
 
-    private static <T> Bounds<T> bounds(Input in, Function<Input, T> bound) {
-        in.allowOnly("gt", "gte", "lt", "lte");
-        return new Bounds<>(
-                in.get("gt").orNull(bound),
-                in.get("gte").orNull(bound),
-                in.get("lt").orNull(bound),
-                in.get("lte").orNull(bound));
+    private static void writeRing(BodyWriter out, List<GeoPoint> ring) {
+        out.list(ring, FilterFormat::writeLocation);
     }
 
-    private static List<GeoPoint> ring(Input in) {
-        return in.get("points").list(FilterFormat::location);
+    private static List<GeoPoint> readRing(BodyReader in) {
+        return in.list(FilterFormat::readLocation);
     }
 
-    private static GeoPoint location(Input in) {
-        return new GeoPoint(in.get("lat").float64(), in.get("lon").float64());
+    private static void writeLocation(BodyWriter out, GeoPoint location) {
+        out.f64(location.lat()).f64(location.lon());
+    }
+
+    private static GeoPoint readLocation(BodyReader in) {
+        in.charge(BatchHeap.CONDITION_BYTES);
+        return new GeoPoint(in.f64(), in.f64());
     }
 }

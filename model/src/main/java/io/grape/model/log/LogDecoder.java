@@ -2,15 +2,20 @@ package io.grape.model.log;
 
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
+import io.grape.model.Validation;
 import io.grape.model.json.Input;
-import io.grape.model.json.RequestReader;
+import io.grape.model.json.SchemaCodec;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -18,45 +23,81 @@ import tools.jackson.databind.JsonNode;
  * ModelException}. Thread-safe.
  */
 public final class LogDecoder {
-    private static final int MAX_CBOR_TOKENS = 8 << 20;
-
-    private static final Parsers CBOR = Parsers.cbor(MAX_CBOR_TOKENS);
     private static final Parsers JSON = Parsers.json();
 
     private LogDecoder() {}
 
-    /** Decodes the CBOR body of an {@code Update} entry. */
+    /** Decodes the body of a committed {@code Update}, like {@link #updates(DirectBuffer)}. */
     public static List<Update> updates(byte[] body) {
-        return updates(body, 0, body.length);
+        return updates(new UnsafeBuffer(body));
     }
 
-    static List<Update> updates(byte[] bytes, int offset, int length) {
-        return updates(CBOR.parse(bytes, offset, length, RequestReader::read));
-    }
-
-    /** Decodes the parsed body of an {@code Update} entry. */
-    public static List<Update> updates(JsonNode body) {
-        return Input.of(body).list(UpdateFormat::update);
+    /** Decodes the body of a committed {@code Update}, checking only its structure. The result does not refer to the buffer. */
+    public static List<Update> updates(DirectBuffer body) {
+        return Validation.skippedIn(() -> UpdateBatches.decode(body, null));
     }
 
     /** Decodes the schema of a {@code CreateCollection} entry. */
     public static CollectionSchema schema(String json) {
-        return SchemaFormat.decode(parse(json));
+        return SchemaCodec.decodeStored(parse(json));
     }
 
     /** Decodes the changes of an {@code AlterCollection} entry. */
     public static List<SchemaChange> schemaChanges(String json) {
-        return Input.of(parse(json)).list(SchemaFormat::change);
+        return Input.of(parse(json)).list(LogDecoder::change);
     }
 
     /** Decodes the actions of an {@code UpdateAliases} entry. */
     public static List<AliasAction> aliasActions(String json) {
-        return SchemaFormat.decodeAliasActions(parse(json));
+        return SchemaCodec.decodeAliasActions(parse(json));
     }
 
     /** Decodes a definition from a {@code SetCatalog} entry, a checkpoint, a backup or a reply. */
     public static CollectionDefinition definition(byte[] json) {
-        return SchemaFormat.decodeDefinition(JSON.parse(json));
+        Input in = Input.of(JSON.parse(json));
+        CollectionSchema body = SchemaCodec.decodeStored(in.get("schema").node());
+        List<VectorColumn> columns = body.columns().stream()
+                .map(column ->
+                        new VectorColumn(in.get("columns").get(column.name()).count(), column.name(), column.spec()))
+                .sorted(Comparator.comparingInt(VectorColumn::id))
+                .toList();
+        CollectionSchema schema = new CollectionSchema(
+                in.get("version").integer(),
+                columns,
+                in.get("next_column").count(),
+                body.indexes(),
+                body.defaultEf(),
+                body.metadata(),
+                body.options(),
+                body.sharding(),
+                body.expiryField());
+        return new CollectionDefinition(
+                in.get("id").count(),
+                in.get("name").string(),
+                in.get("aliases").list(Input::string),
+                schema,
+                in.get("revision").integer());
+    }
+
+    private static SchemaChange change(Input in) {
+        return switch (in.get("change").string()) {
+            case "add_vector" ->
+                new SchemaChange.AddVector(in.get("name").string(), SchemaCodec.decodeVector(in.node()));
+            case "drop_vector" -> new SchemaChange.DropVector(in.get("name").string());
+            case "configure_vector" ->
+                new SchemaChange.ConfigureVector(
+                        in.get("name").string(),
+                        in.get("idf").orNull(Input::bool),
+                        in.get("options").payload());
+            case "create_index" -> SchemaCodec.decodeCreateIndex(in.node());
+            case "drop_index" -> new SchemaChange.DropIndex(in.get("field_name").path());
+            case "set_expiry" -> new SchemaChange.SetExpiry(in.get("field_name").orNull(Input::path));
+            case "set_default_ef" -> new SchemaChange.SetDefaultEf(in.get("ef").count());
+            case "set_metadata" ->
+                new SchemaChange.SetMetadata(in.get("members").payload());
+            case "set_options" -> new SchemaChange.SetOptions(in.get("options").payload());
+            default -> throw in.get("change").expected("the name of a schema change");
+        };
     }
 
     private static JsonNode parse(String json) {

@@ -1,114 +1,110 @@
 package io.grape.model.log;
 
 import io.grape.model.Bm25;
-import io.grape.model.Checks;
-import io.grape.model.ModelException;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.TextAnalysis;
+import io.grape.model.TextAnalysis.Tokenizer;
 import io.grape.model.Vector;
-import io.grape.model.json.Input;
-import io.grape.model.json.PackedArray;
-import java.math.BigInteger;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.Map;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/** Reads the ids, vectors and points in log entries. */
+/** The binary form of points, with their ids and vectors. */
 final class PointFormat {
-    private static final String BM25_MODEL = "qdrant/bm25";
+    private static final int DENSE = 0;
+    private static final int SPARSE = 1;
+    private static final int MULTI = 2;
+    private static final int TEXT = 3;
+
+    private static final List<Tokenizer> TOKENIZERS =
+            List.of(Tokenizer.WORD, Tokenizer.WHITESPACE, Tokenizer.PREFIX, Tokenizer.MULTILINGUAL);
 
     private PointFormat() {}
 
-    static Point point(Input in) {
-        return new Point(
-                id(in.get("id")),
-                vectors(in.get("vector", "vectors")),
-                in.get("payload").payloadOrEmpty());
+    static void write(BodyWriter out, Point point) {
+        writeId(out, point.id());
+        out.varint(point.vectors().size());
+        point.vectors().forEach((name, vector) -> writeVector(out.string(name), vector));
+        out.json(point.payload());
     }
 
-    static PointId id(Input in) {
-        if (in.node().isIntegralNumber()) {
-            BigInteger number = in.node().bigIntegerValue();
-            if (number.signum() >= 0 && number.bitLength() <= Long.SIZE) {
-                return PointId.of(number.longValue());
+    static Point read(BodyReader in) {
+        in.charge(BatchHeap.POINT_BYTES);
+        PointId id = readId(in);
+        NavigableMap<String, Vector> vectors = new TreeMap<>();
+        for (int remaining = in.count(); remaining > 0; remaining--) {
+            in.charge(BatchHeap.ELEMENT_BYTES);
+            String name = in.string();
+            in.require(vectors.ceilingKey(name) == null, "vector names in ascending order");
+            vectors.put(name, readVector(in));
+        }
+        return new Point(id, vectors, in.payload());
+    }
+
+    static void writeId(BodyWriter out, PointId id) {
+        if (id.isUuid()) {
+            out.bool(true).u64(id.high()).u64(id.low());
+        } else {
+            out.bool(false).varint(id.low());
+        }
+    }
+
+    static PointId readId(BodyReader in) {
+        boolean isUuid = in.bool();
+        PointId id = isUuid ? new PointId(in.u64(), in.u64()) : PointId.of(in.varint());
+        in.require(id.isUuid() == isUuid, "a UUID whose high half is not zero");
+        return id;
+    }
+
+    private static void writeVector(BodyWriter out, Vector vector) {
+        switch (vector) {
+            case Vector.Dense dense -> out.u8(DENSE).floats(dense.values());
+            case Vector.Sparse sparse -> out.u8(SPARSE).floats(sparse.values()).ints(sparse.indices());
+            case Vector.Multi multi -> out.u8(MULTI).list(Arrays.asList(multi.rows()), BodyWriter::floats);
+            case Vector.Text(String text, Bm25 options) -> {
+                // Defaults are written too, because a later release may have others.
+                out.u8(TEXT).string(text).f64(options.k()).f64(options.b()).f64(options.averageLength());
+                writeAnalysis(out, options.analysis());
             }
         }
-        UUID uuid = in.node().isString() ? PointId.tryParseUuid(in.string()) : null;
-        if (uuid == null) {
-            throw in.expected("a point id: a number from 0 to 2^64-1 or a UUID");
-        }
-        return PointId.of(uuid);
     }
 
-    static Map<String, Vector> vectors(Input in) {
-        // A vector may be named "model" or "text", but its value is never a string.
-        boolean named = in.node().isObject() && !in.node().path("model").isString();
-        return named ? in.members(PointFormat::vector) : Map.of(Vector.DEFAULT_NAME, vector(in));
-    }
-
-    static Vector vector(Input in) {
-        if (in.has("model") || in.has("text")) {
-            String model = in.get("model").string();
-            if (!model.equalsIgnoreCase(BM25_MODEL) && !model.equalsIgnoreCase("bm25")) {
-                throw ModelException.badRequest("model " + Checks.quote(model) + " is not supported; use " + BM25_MODEL
-                        + " or compute the vector in the client");
+    private static Vector readVector(BodyReader in) {
+        return switch (in.u8()) {
+            case DENSE -> new Vector.Dense(in.floats());
+            case SPARSE -> {
+                float[] values = in.floats();
+                yield new Vector.Sparse(in.ints(values.length), values);
             }
-            return new Vector.Text(in.get("text").string(), in.get("options").or(Bm25.DEFAULT, TextFormat::bm25));
-        }
-        if (in.node().isObject()) {
-            return Vector.sparse(indices(in.get("indices")), floats(in.get("values")));
-        }
-        JsonNode first = in.node().path(0);
-        if (first.isArray() || first.isBinary()) {
-            return Vector.multi(in.list(PointFormat::floats).toArray(float[][]::new));
-        }
-        return Vector.dense(floats(in));
+            case MULTI -> new Vector.Multi(in.list(BodyReader::floats).toArray(float[][]::new));
+            case TEXT -> new Vector.Text(in.string(), new Bm25(in.f64(), in.f64(), in.f64(), readAnalysis(in)));
+            default -> throw in.expected("the tag of a vector");
+        };
     }
 
-    private static float[] floats(Input in) {
-        if (in.node() instanceof PackedArray.Components components) {
-            return components.array();
-        }
-        ByteBuffer packed = packed(in);
-        float[] values = new float
-                [packed != null ? packed.remaining() / Float.BYTES : in.node().size()];
-        if (packed != null) {
-            packed.asFloatBuffer().get(values);
-            return values;
-        }
-        in.require(in.node().isArray(), "an array");
-        for (int i = 0; i < values.length; i++) {
-            values[i] = in.element(i).float32();
-        }
-        return values;
+    private static void writeAnalysis(BodyWriter out, TextAnalysis analysis) {
+        out.code(analysis.tokenizer(), TOKENIZERS)
+                .bool(analysis.lowercase())
+                .bool(analysis.asciiFolding())
+                .varint(analysis.minTokenLength())
+                .varint(analysis.maxTokenLength())
+                .list(analysis.stopwordLanguages(), BodyWriter::string)
+                .list(analysis.stopwords(), BodyWriter::string)
+                .optional(analysis.stemmer(), BodyWriter::string);
     }
 
-    private static int[] indices(Input in) {
-        if (in.node() instanceof PackedArray.Indices packedIndices) {
-            return packedIndices.array();
-        }
-        ByteBuffer packed = packed(in);
-        if (packed == null) {
-            return in.list(PointFormat::index).stream()
-                    .mapToInt(Integer::intValue)
-                    .toArray();
-        }
-        int[] indices = new int[packed.remaining() / Integer.BYTES];
-        packed.asIntBuffer().get(indices);
-        return indices;
-    }
-
-    private static int index(Input in) {
-        in.require(in.integer() >>> Integer.SIZE == 0, "from 0 to 2^32-1");
-        return (int) in.integer();
-    }
-
-    private static @Nullable ByteBuffer packed(Input in) {
-        byte[] bytes = in.node().isBinary() ? in.node().binaryValue() : null;
-        in.require(bytes == null || bytes.length % Integer.BYTES == 0, "a whole number of 4-byte elements");
-        return bytes == null ? null : ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    private static TextAnalysis readAnalysis(BodyReader in) {
+        in.charge(BatchHeap.POINT_BYTES);
+        return new TextAnalysis(
+                in.code(TOKENIZERS),
+                in.bool(),
+                in.bool(),
+                in.count(),
+                in.count(),
+                in.list(BodyReader::string),
+                in.list(BodyReader::string),
+                in.optional(BodyReader::string));
     }
 }

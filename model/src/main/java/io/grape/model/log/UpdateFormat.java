@@ -1,125 +1,141 @@
 package io.grape.model.log;
 
 import io.grape.model.ModelException;
-import io.grape.model.Payloads;
-import io.grape.model.Point;
-import io.grape.model.PointId;
-import io.grape.model.Vector;
-import io.grape.model.json.Input;
 import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
-import java.math.BigInteger;
-import java.util.HashMap;
+import io.grape.model.update.Updates;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.IntStream;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.function.Consumer;
 
-/** Reads the operations of an {@code Update} entry. */
+/** The binary form of operations. */
 final class UpdateFormat {
+    static final int VERSION = 1;
+
+    private static final int UPSERT = 0;
+    private static final int UPDATE_VECTORS = 1;
+    private static final int DELETE = 2;
+    private static final int SET_PAYLOAD = 3;
+    private static final int OVERWRITE_PAYLOAD = 4;
+    private static final int DELETE_PAYLOAD = 5;
+    private static final int CLEAR_PAYLOAD = 6;
+    private static final int DELETE_VECTORS = 7;
+    private static final int INCREMENT = 8;
+    private static final int APPEND = 9;
+    private static final int KEY_CHANGE = 10;
+
+    private static final List<Update.Mode> MODES =
+            List.of(Update.Mode.UPSERT, Update.Mode.INSERT_ONLY, Update.Mode.UPDATE_ONLY);
+    private static final List<Update.KeyChange> KEY_CHANGES = List.of(
+            Update.KeyChange.CREATE,
+            Update.KeyChange.CREATE_IF_ABSENT,
+            Update.KeyChange.SHRINK,
+            Update.KeyChange.DELETE);
+
     private UpdateFormat() {}
 
-    static Update update(Input tagged) {
-        String operation = tagged.has("change_shard_key")
-                ? "change_shard_key"
-                : tagged.variant(
-                        "upsert",
-                        "update_vectors",
-                        "delete",
-                        "set_payload",
-                        "overwrite_payload",
-                        "delete_payload",
-                        "clear_payload",
-                        "delete_vectors",
-                        "increment",
-                        "append");
-        Input in = tagged.get(operation);
-        Update update = switch (operation) {
-            case "change_shard_key" -> in.get("action").constant(Update.KeyChange.class);
-            case "upsert" -> upsert(in);
-            case "update_vectors" ->
-                new Update.UpdateVectors(
-                        in.get("points").list(PointFormat::point), FilterFormat.filter(in.get("update_filter")));
-            case "delete" -> new Update.Delete(selector(in));
-            case "set_payload" ->
-                new Update.SetPayload(
-                        selector(in), in.get("payload").payload(), in.get("key").orNull(Input::path));
-            case "overwrite_payload" ->
-                new Update.OverwritePayload(selector(in), in.get("payload").payload());
-            case "delete_payload" ->
-                new Update.DeletePayload(selector(in), in.get("keys").list(Input::path));
-            case "clear_payload" -> new Update.ClearPayload(selector(in));
-            case "delete_vectors" ->
-                new Update.DeleteVectors(
-                        selector(in), in.get("vector", "vectors").list(Input::string));
-            case "increment" ->
-                new Update.Increment(
-                        selector(in), in.get("key").path(), in.get("by").number());
-            default ->
-                new Update.Append(
-                        selector(in),
-                        in.get("key").path(),
-                        in.get("values").list(value -> Payloads.value(value.node())));
+    static void readBody(BodyReader in, Consumer<Update> operations) {
+        in.require(in.u8() == VERSION, "format version " + VERSION);
+        for (int remaining = in.count(); remaining > 0; remaining--) {
+            operations.accept(read(in));
+        }
+        in.requireEnd();
+    }
+
+    static void write(BodyWriter out, Update update) {
+        Long version = Updates.unkeyed(update) instanceof Update.IfVersion guarded ? guarded.version() : null;
+        out.optional(Updates.shardKeys(update), UpdateFormat::writeKey).optional(version, BodyWriter::varint);
+        writeAction(out, update);
+    }
+
+    private static Update read(BodyReader in) {
+        in.charge(BatchHeap.OPERATION_BYTES);
+        ShardKey key = in.optional(UpdateFormat::readKey);
+        Long version = in.optional(BodyReader::varint);
+        Update action = readAction(in);
+        Update guarded = version == null ? action : action.ifVersion(version);
+        return key == null ? guarded : guarded.shardKey(key);
+    }
+
+    private static void writeAction(BodyWriter out, Update update) {
+        switch (update) {
+            case Update.Keyed keyed -> writeAction(out, keyed.update());
+            case Update.IfVersion guarded -> writeAction(out, guarded.update());
+            case Update.Upsert upsert ->
+                out.u8(UPSERT)
+                        .list(upsert.points(), PointFormat::write)
+                        .code(upsert.mode(), MODES)
+                        .put(upsert.condition(), FilterFormat::write);
+            case Update.UpdateVectors vectors ->
+                out.u8(UPDATE_VECTORS)
+                        .list(vectors.points(), PointFormat::write)
+                        .put(vectors.condition(), FilterFormat::write);
+            case Update.Delete delete -> begin(out, DELETE, delete);
+            case Update.SetPayload set ->
+                begin(out, SET_PAYLOAD, set).json(set.payload()).optional(set.key(), ValueFormat::writePath);
+            case Update.OverwritePayload overwrite ->
+                begin(out, OVERWRITE_PAYLOAD, overwrite).json(overwrite.payload());
+            case Update.DeletePayload delete ->
+                begin(out, DELETE_PAYLOAD, delete).list(delete.keys(), ValueFormat::writePath);
+            case Update.ClearPayload clear -> begin(out, CLEAR_PAYLOAD, clear);
+            case Update.DeleteVectors delete ->
+                begin(out, DELETE_VECTORS, delete).list(delete.names(), BodyWriter::string);
+            case Update.Increment add ->
+                begin(out, INCREMENT, add)
+                        .put(add.key(), ValueFormat::writePath)
+                        .put(add.delta(), ValueFormat::writeScalar);
+            case Update.Append append ->
+                begin(out, APPEND, append)
+                        .put(append.key(), ValueFormat::writePath)
+                        .list(append.values(), BodyWriter::json);
+            case Update.KeyChange change -> out.u8(KEY_CHANGE).code(change, KEY_CHANGES);
+        }
+    }
+
+    private static Update readAction(BodyReader in) {
+        return switch (in.u8()) {
+            case UPSERT -> new Update.Upsert(in.list(PointFormat::read), in.code(MODES), FilterFormat.read(in));
+            case UPDATE_VECTORS -> new Update.UpdateVectors(in.list(PointFormat::read), FilterFormat.read(in));
+            case DELETE -> new Update.Delete(readSelector(in));
+            case SET_PAYLOAD ->
+                new Update.SetPayload(readSelector(in), in.payload(), in.optional(ValueFormat::readPath));
+            case OVERWRITE_PAYLOAD -> new Update.OverwritePayload(readSelector(in), in.payload());
+            case DELETE_PAYLOAD -> new Update.DeletePayload(readSelector(in), in.list(ValueFormat::readPath));
+            case CLEAR_PAYLOAD -> new Update.ClearPayload(readSelector(in));
+            case DELETE_VECTORS -> new Update.DeleteVectors(readSelector(in), in.list(BodyReader::string));
+            case INCREMENT ->
+                new Update.Increment(readSelector(in), ValueFormat.readPath(in), ValueFormat.readNumber(in));
+            case APPEND -> new Update.Append(readSelector(in), ValueFormat.readPath(in), in.list(BodyReader::json));
+            case KEY_CHANGE -> in.code(KEY_CHANGES);
+            default -> throw in.expected("the tag of an operation");
         };
-        Update guarded =
-                in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
-        return in.has("shard_key") ? guarded.shardKey(shardKey(in.get("shard_key"))) : guarded;
     }
 
-    /** The client resolves lists and fallbacks, because their keys may be in different groups. */
-    private static ShardKey shardKey(Input in) {
-        if (in.node().isString()) {
-            return ShardKey.of(in.string());
+    private static BodyWriter begin(BodyWriter out, int tag, Update.Selecting update) {
+        out.u8(tag);
+        return switch (update.selector()) {
+            case Selector.Ids listed -> out.bool(false).list(listed.ids(), PointFormat::writeId);
+            case Selector.Where where -> out.bool(true).put(where.filter(), FilterFormat::write);
+        };
+    }
+
+    private static Selector readSelector(BodyReader in) {
+        return in.bool() ? new Selector.Where(FilterFormat.read(in)) : new Selector.Ids(in.list(PointFormat::readId));
+    }
+
+    /** The client resolves lists and fallbacks first, because their keys may be in different groups. */
+    private static void writeKey(BodyWriter out, ShardKeySelector selector) {
+        if (!(selector instanceof ShardKeySelector.Keys(List<ShardKey> keys)) || keys.size() != 1) {
+            throw ModelException.malformed("an operation has the shard keys " + selector + ", but needs exactly one");
         }
-        String expected = "a string or an integer from 0 to 2^64-1";
-        in.require(in.node().isIntegralNumber(), expected);
-        BigInteger number = in.node().bigIntegerValue();
-        in.require(number.signum() >= 0 && number.bitLength() <= Long.SIZE, expected);
-        return ShardKey.of(number.longValue());
-    }
-
-    private static Update upsert(Input in) {
-        List<Point> points = in.variant("points", "batch").equals("points")
-                ? in.get("points").list(PointFormat::point)
-                : columns(in.get("batch"));
-        return new Update.Upsert(
-                points,
-                in.get("update_mode").or(Update.Mode.UPSERT, mode -> mode.constant(Update.Mode.class)),
-                FilterFormat.filter(in.get("update_filter")));
-    }
-
-    private static List<Point> columns(Input in) {
-        List<PointId> ids = in.get("ids").list(PointFormat::id);
-        Input vectors = in.get("vectors");
-        Function<Input, List<Vector>> vectorColumn = values -> column(values, ids.size(), PointFormat::vector);
-        Map<String, List<Vector>> named = vectors.node().isObject()
-                ? vectors.members(vectorColumn)
-                : Map.of(Vector.DEFAULT_NAME, vectorColumn.apply(vectors));
-        List<ObjectNode> payloads =
-                in.get("payloads").orNull(values -> column(values, ids.size(), Input::payloadOrEmpty));
-        return IntStream.range(0, ids.size())
-                .mapToObj(row -> {
-                    Map<String, Vector> values = new HashMap<>();
-                    named.forEach((name, column) -> values.put(name, column.get(row)));
-                    return new Point(ids.get(row), values, payloads == null ? Payloads.empty() : payloads.get(row));
-                })
-                .toList();
-    }
-
-    private static <T> List<T> column(Input in, int ids, Function<Input, T> decoder) {
-        List<T> values = in.list(decoder);
-        if (values.size() != ids) {
-            throw ModelException.invalid(
-                    in + " has " + values.size() + " elements for " + ids + " ids; give one per id");
+        switch (keys.getFirst()) {
+            case ShardKey.Numeric numeric -> out.bool(false).varint(numeric.number());
+            case ShardKey.Text text -> out.bool(true).string(text.text());
         }
-        return values;
     }
 
-    private static Selector selector(Input in) {
-        return in.variant("points", "filter").equals("points")
-                ? Selector.ids(in.get("points").list(PointFormat::id))
-                : Selector.where(FilterFormat.filter(in.get("filter")));
+    private static ShardKey readKey(BodyReader in) {
+        return in.bool() ? ShardKey.of(in.string()) : ShardKey.of(in.varint());
     }
 }

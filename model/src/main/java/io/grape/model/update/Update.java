@@ -6,6 +6,7 @@ import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.Validation;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.ShardKeySelector;
@@ -124,7 +125,8 @@ public sealed interface Update {
         public UpdateVectors {
             points = List.copyOf(points);
             for (Point point : points) {
-                if (point.vectors().isEmpty() || !point.payload().isEmpty()) {
+                if (Validation.isEnabled()
+                        && (point.vectors().isEmpty() || !point.payload().isEmpty())) {
                     throw ModelException.invalid(
                             "point " + point.id() + " of a vector update must have at least one vector and no payload");
                 }
@@ -159,7 +161,9 @@ public sealed interface Update {
     record SetPayload(
             Selector selector, ObjectNode payload, @Nullable PayloadPath key) implements Selecting {
         public SetPayload {
-            Payloads.check(payload);
+            if (Validation.isEnabled()) {
+                Payloads.check(payload);
+            }
         }
         /** Returns a copy that merges into the object at {@code path}, creating it if necessary. */
         public SetPayload at(String path) {
@@ -169,13 +173,17 @@ public sealed interface Update {
     /** Replaces the payload. */
     record OverwritePayload(Selector selector, ObjectNode payload) implements Selecting {
         public OverwritePayload {
-            Payloads.check(payload);
+            if (Validation.isEnabled()) {
+                Payloads.check(payload);
+            }
         }
     }
     /** Removes values from the payload; absent ones are ignored. */
     record DeletePayload(Selector selector, List<PayloadPath> keys) implements Selecting {
         public DeletePayload {
-            Checks.range("number of payload keys", keys.size(), 0, Filter.MAX_CONDITIONS);
+            if (Validation.isEnabled()) {
+                Checks.range("number of payload keys", keys.size(), 0, Filter.MAX_CONDITIONS);
+            }
             keys = List.copyOf(keys);
         }
     }
@@ -184,8 +192,10 @@ public sealed interface Update {
     /** Removes named vectors. */
     record DeleteVectors(Selector selector, List<String> names) implements Selecting {
         public DeleteVectors {
-            names = Checks.notEmpty(
-                    "list of vector names", names.stream().distinct().toList());
+            names = names.stream().distinct().toList();
+            if (Validation.isEnabled()) {
+                Checks.notEmpty("list of vector names", names);
+            }
         }
     }
     /** Adds {@code delta}, a Long or a Double, to a number in the payload. */
@@ -197,8 +207,10 @@ public sealed interface Update {
     /** Appends values to an array in the payload. */
     record Append(Selector selector, PayloadPath key, List<JsonNode> values) implements Selecting {
         public Append {
-            values = Checks.notEmpty("list of values to append", values);
-            values.forEach(Payloads::check);
+            values = List.copyOf(values);
+            if (Validation.isEnabled()) {
+                Checks.notEmpty("list of values to append", values).forEach(Payloads::check);
+            }
         }
     }
     /** An operation on the {@linkplain #shardKey shard key} itself. Creating or deleting a key counts as one change. */
@@ -222,12 +234,15 @@ public sealed interface Update {
     /** An operation under shard keys; see {@link Update#shardKey}. In the log and the change feed it has exactly one. */
     record Keyed(Update update, ShardKeySelector selector) implements Update {
         public Keyed {
-            if (Updates.shardKeys(update) != null) {
-                throw ModelException.badRequest("the operation already has a shard key; give all keys in one selector");
-            }
-            if (selector instanceof ShardKeySelector.Keys listed
-                    && listed.keys().isEmpty()) {
-                throw ModelException.badRequest("the list of shard keys is empty; a write needs at least one");
+            if (Validation.isEnabled()) {
+                if (Updates.shardKeys(update) != null) {
+                    throw ModelException.badRequest(
+                            "the operation already has a shard key; give all keys in one selector");
+                }
+                if (selector instanceof ShardKeySelector.Keys listed
+                        && listed.keys().isEmpty()) {
+                    throw ModelException.badRequest("the list of shard keys is empty; a write needs at least one");
+                }
             }
         }
     }
@@ -235,11 +250,13 @@ public sealed interface Update {
     /** A compare-and-set; see {@link Update#ifVersion}. */
     record IfVersion(Update update, long version) implements Update {
         public IfVersion {
-            Checks.range("expected version", version, 0, Long.MAX_VALUE);
-            if (ids(update).size() != 1) {
-                throw ModelException.badRequest(
-                        "a version condition needs an operation on exactly one point id, but this one names "
-                                + ids(update).size() + "; use one operation per point");
+            if (Validation.isEnabled()) {
+                Checks.range("expected version", version, 0, Long.MAX_VALUE);
+                if (ids(update).size() != 1) {
+                    throw ModelException.badRequest(
+                            "a version condition needs an operation on exactly one point id, but this one names "
+                                    + ids(update).size() + "; use one operation per point");
+                }
             }
         }
         /** Returns the id of the point whose version is compared. */

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.model.ModelException;
 import io.grape.model.Point;
 import io.grape.model.Vector;
-import io.grape.model.log.LogDecoder;
-import io.grape.model.log.UpdateReader;
 import io.grape.model.update.Update;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -17,7 +15,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,8 +31,6 @@ class RequestReaderTest {
             "search", QueryCodec::decodeSearch,
             "recommend", QueryCodec::decodeRecommend,
             "discover", QueryCodec::decodeDiscover);
-
-    private final UpdateReader entries = new UpdateReader();
 
     /** A float cannot hold 16777217. */
     @ParameterizedTest
@@ -129,21 +124,21 @@ class RequestReaderTest {
                 "9f01",
                 "a16161f7"
             })
-    void unusualEncodingsOfAVectorKeepTheirMeaningInTheLog(String vector) {
+    void unusualEncodingsOfAVectorKeepTheirMeaning(String vector) {
         // [{upsert: {points: [{id: 1, vector:
         assertSameMeaning(
                 HexFormat.of().parseHex("81a166757073657274a166706f696e747381a26269640166766563746f72" + vector));
     }
 
     @Test
-    void corruptEntriesKeepTheirMeaningInTheLog() {
+    void corruptRequestsKeepTheirMeaning() {
         Update upsert = Update.upsert(
                 Point.of(1, new float[] {1}, Map.of("a", 1)),
                 Point.of(2)
                         .vector("s", Vector.sparse(new int[] {1}, new float[] {2}))
                         .vector("m", Vector.multi(new float[2][1])));
         List<byte[]> bodies = List.of(
-                UpdateBatches.join(List.of(UpdateBatches.encode(upsert))),
+                Trees.toCbor(Trees.array(List.of(upsert), UpdateCodec::encode)),
                 Trees.toCbor(
                         Syntax.json(
                                 "[{upsert: {batch: {ids: [1], vectors: {d: [[1, 0.5]], s: [{indices: [1], values: [2]}]}}}}]")));
@@ -156,9 +151,13 @@ class RequestReaderTest {
     }
 
     private void assertSameMeaning(byte[] body) {
-        assertThat(outcome(() -> entries.read(new UnsafeBuffer(body)), ModelException::code))
+        assertThat(outcome(() -> updates(Trees.fromCbor(body)), ModelException::code))
                 .as(() -> HexFormat.of().formatHex(body))
-                .isEqualTo(outcome(() -> LogDecoder.updates(Trees.CBOR_PARSERS.parse(body)), ModelException::code));
+                .isEqualTo(outcome(() -> updates(Trees.CBOR_PARSERS.parse(body)), ModelException::code));
+    }
+
+    private static List<Update> updates(JsonNode tree) {
+        return Input.of(tree).list(UpdateCodec::update);
     }
 
     private static Object outcome(Supplier<Object> decoder, Function<ModelException, Object> error) {

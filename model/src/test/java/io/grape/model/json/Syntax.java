@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.model.ModelException;
 import io.grape.model.filter.Filter;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.CollectionSchema;

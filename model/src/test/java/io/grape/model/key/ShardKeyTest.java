@@ -12,8 +12,9 @@ import io.grape.model.json.Input;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.ShardKeyCodec;
 import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.json.UpdateCodec;
 import io.grape.model.log.LogDecoder;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.update.Update;
 import io.grape.model.update.Update.KeyChange;
 import java.util.HexFormat;
@@ -74,9 +75,9 @@ class ShardKeyTest {
                 KeyChange.CREATE_IF_ABSENT.shardKey(ShardKey.of(-1)),
                 Update.delete(where(Filter.all())).shardKey(ACME),
                 Update.upsert(Point.of(1)).ifVersion(Long.MAX_VALUE).shardKey(ShardKey.of("k".repeat(1024))))) {
-            byte[] body = UpdateBatches.join(List.of(UpdateBatches.encode(operation)));
+            byte[] body = UpdateBatches.encode(List.of(operation));
             assertThat(LogDecoder.updates(body)).containsExactly(operation);
-            assertThat(UpdateBatches.decode(body)).containsExactly(operation);
+            assertThat(UpdateCodec.decode(UpdateCodec.encode(operation))).isEqualTo(operation);
             assertThat(UpdateBatches.maxSize(operation)).isGreaterThanOrEqualTo(body.length);
         }
     }

@@ -11,7 +11,6 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
@@ -60,16 +59,5 @@ class UpdatesTest {
                 .isInstanceOf(ModelException.class);
         assertThatThrownBy(() -> Updates.checkPayloads(new Update.OverwritePayload(ids(1), large)))
                 .hasMessageContainingAll("4194312", "4194304");
-    }
-
-    @Test
-    void batchSurvivesEncoding() {
-        List<Update> batch = List.of(Update.upsert(ONE), Update.increment(ids(1), "n", 2));
-
-        assertThat(UpdateBatches.decode(UpdateBatches.join(
-                        batch.stream().map(UpdateBatches::encode).toList())))
-                .isEqualTo(batch);
-        assertThatThrownBy(() -> UpdateBatches.decode(UpdateBatches.encode(batch.get(0))))
-                .hasMessageContaining("must be an array");
     }
 }

@@ -8,7 +8,8 @@ import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.LogDecoder;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.update.Update;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
@@ -111,14 +112,13 @@ final class BugInjector implements NodeStreams {
                     .forEach(widened::set);
             shards = widened.toByteArray();
         } else if (defect == Defect.UPDATE_CUT_SHORT && update.sequence() % 4 == 0) {
-            List<Update> all = UpdateBatches.decode(operations);
+            List<Update> all = LogDecoder.updates(operations);
             if (all.size() == 2) {
-                operations = UpdateBatches.join(List.of(UpdateBatches.encode(all.getFirst())));
+                operations = UpdateBatches.encode(List.of(all.getFirst()));
             }
         } else if (defect == Defect.RESEND_LOSES_INCREMENT && update.tableEpoch() == 0) {
-            operations = UpdateBatches.join(UpdateBatches.decode(operations).stream()
+            operations = UpdateBatches.encode(LogDecoder.updates(operations).stream()
                     .filter(operation -> !(operation instanceof Update.Increment))
-                    .map(UpdateBatches::encode)
                     .toList());
         }
         altered.putShards(shards, 0, shards.length).putOperations(operations, 0, operations.length);

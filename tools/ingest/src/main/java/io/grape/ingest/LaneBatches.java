@@ -8,9 +8,9 @@ import io.grape.codecs.MessageLimits;
 import io.grape.ingest.format.InputRow;
 import io.grape.model.Point;
 import io.grape.model.PointId;
-import io.grape.model.json.UpdateBatches;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.Sharding;
 import io.grape.model.update.Update;
 import java.util.ArrayDeque;
@@ -87,7 +87,7 @@ final class LaneBatches {
         return isPlain(row)
                 ? PointBatch.encodedLength(1, dimension, payload == null ? 0 : payload.length)
                         - PointBatch.encodedLength(0, dimension, 0)
-                : UpdateBatches.encode(Update.upsert(row.point())).length;
+                : UpdateBatches.maxSize(Update.upsert(row.point()));
     }
 
     /** Returns whether a lane has capacity for another point of the given encoded length. */

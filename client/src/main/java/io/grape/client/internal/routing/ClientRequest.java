@@ -55,7 +55,7 @@ import io.grape.model.Vector;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;

@@ -9,7 +9,7 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.update.Update;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

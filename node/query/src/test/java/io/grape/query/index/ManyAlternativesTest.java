@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateCodec;
-import io.grape.model.log.LogDecoder;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.update.Selector;
@@ -27,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,8 +104,8 @@ class ManyAlternativesTest {
 
     @Test
     void logEntryMayHaveOverTenThousandConditions() {
-        JsonNode entry = Trees.array(List.<Update>of(Update.delete(Selector.where(files(2000)))), UpdateCodec::encode);
-        assertThat(LogDecoder.updates(entry)).hasSize(1);
+        byte[] entry = UpdateBatches.encode(List.of(Update.delete(Selector.where(files(2000)))));
+        assertThat(UpdateBatches.decode(new UnsafeBuffer(entry), null)).hasSize(1);
     }
 
     private static long workOnLastFile(int count) {

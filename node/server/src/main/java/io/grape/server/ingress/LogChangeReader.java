@@ -15,7 +15,7 @@ import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.PointId;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.UpdateBatches;
 import io.grape.raft.journal.GroupLog;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.store.catalog.CollectionDescriptor;
@@ -221,8 +221,7 @@ public final class LogChangeReader implements ChangeReader {
             shards.set(group.data().shards().shardOf(batch.collectionId(), id.high(), id.low()));
         }
         byte[] bits = shards.toByteArray();
-        byte[] body = UpdateBatches.join(
-                batch.asDeletes().stream().map(UpdateBatches::encode).toList());
+        byte[] body = UpdateBatches.encode(batch.asDeletes());
         page.frames.setMemory(page.bytes + MessageHeaderEncoder.ENCODED_LENGTH, UpdateEncoder.BLOCK_LENGTH, (byte) 0);
         UpdateEncoder update = new UpdateEncoder()
                 .wrapAndApplyHeader(page.frames, page.bytes, page.header)

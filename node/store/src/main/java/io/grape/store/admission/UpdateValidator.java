@@ -6,11 +6,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.BatchHeap;
-import io.grape.model.json.Input;
-import io.grape.model.json.UpdateBatches;
-import io.grape.model.json.UpdateRequests;
-import io.grape.model.log.LogDecoder;
+import io.grape.model.log.BatchHeap;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
@@ -25,9 +22,7 @@ import io.grape.store.catalog.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Decides whether the operations of an {@code Update} may enter the log. New rules belong here: they bind every client,
@@ -60,17 +55,11 @@ public final class UpdateValidator {
         decoder.skipShards();
         UnsafeBuffer body = new UnsafeBuffer();
         decoder.wrapOperations(body);
-        byte[] frame = Objects.requireNonNull(body.byteArray(), "UpdateHandler.validate copies the frame to the heap");
 
         // Half of the heap is divided among this thread and the groups.
-        long shareBytes = Math.max(BatchHeap.MIN_SHARE_BYTES, heapBytes / 2 / (replicas + 1));
-        long decodedBytes = BatchHeap.estimate(frame, body.wrapAdjustment(), body.capacity(), shareBytes);
-        checkHeap(decodedBytes, shareBytes);
-        JsonNode tree = UpdateBatches.parse(frame, body.wrapAdjustment(), body.capacity());
-        // The rules must see what apply will see.
-        List<Update> operations = LogDecoder.updates(tree);
-        tree.forEach(operation -> UpdateRequests.checkNothingIgnored(Input.of(operation)));
-        checkHeap(decodedBytes + UpdateCost.check(operations), shareBytes);
+        BatchHeap heap = new BatchHeap(Math.max(BatchHeap.MIN_SHARE_BYTES, heapBytes / 2 / (replicas + 1)));
+        List<Update> operations = UpdateBatches.decode(body, heap);
+        heap.add(UpdateCost.check(operations));
         checkFilters(operations, collection.schema());
         // Apply answers a stale name with STALE_CATALOG, and the client then uses the right collection's schema.
         if (collection.matchesName(decoder.nameHash())) {
@@ -92,15 +81,6 @@ public final class UpdateValidator {
             if (selector != null) {
                 FilterCost.check(selector);
             }
-        }
-    }
-
-    private static void checkHeap(long neededBytes, long shareBytes) {
-        if (neededBytes > shareBytes) {
-            throw new GrapeException(
-                    ErrorCode.WRITE_TOO_EXPENSIVE,
-                    "the update needs at least " + neededBytes + " bytes of heap, but the limit is " + shareBytes
-                            + "; send fewer points, ids or values at once, or enlarge the heap of every node");
         }
     }
 }

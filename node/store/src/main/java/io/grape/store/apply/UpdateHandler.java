@@ -8,7 +8,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
-import io.grape.model.log.UpdateReader;
+import io.grape.model.Validation;
+import io.grape.model.log.LogDecoder;
 import io.grape.query.trace.RequestTrace;
 import io.grape.query.update.CompiledBatch;
 import io.grape.query.update.PointDraft;
@@ -28,7 +29,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class UpdateHandler implements WriteHandler<DataStateMachine> {
     private final UpdateDecoder decoder = new UpdateDecoder();
-    private final UpdateReader reader = new UpdateReader();
 
     @Override
     public boolean isSliced() {
@@ -95,7 +95,7 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
         decoder.wrapOperations(body);
         CompiledBatch batch;
         try {
-            batch = new CompiledBatch(reader.read(body), collection.schema());
+            batch = Validation.skippedIn(() -> new CompiledBatch(LogDecoder.updates(body), collection.schema()));
         } catch (GrapeException invalid) {
             outcome.finishRejected(invalid);
             return;

@@ -3,6 +3,7 @@ package io.grape.store.apply;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.model.Validation;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.StoredIds;
 import io.grape.query.index.PayloadSearcher;
@@ -105,7 +106,8 @@ final class UpdateTask implements EntryTask {
         trace.resume();
         StoreView view = collection.store().writerView();
         long rowsBefore = view.rowsRead();
-        boolean isDone = advance();
+        // The steps and index lookups derive paths, filters and vectors from those of the entry.
+        boolean isDone = Validation.skippedIn(this::advance);
         trace.addRowsRead(view.rowsRead() - rowsBefore);
         trace.pause();
         // The cost of a write by id follows from its size, and a bulk load would fill the log.

@@ -13,7 +13,7 @@ import io.grape.model.GeoPoint;
 import io.grape.model.PayloadPath;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
@@ -73,7 +73,7 @@ final class LeaderFixture implements AutoCloseable {
     }
 
     static byte[] encode(List<? extends Update> operations) {
-        return UpdateBatches.join(operations.stream().map(UpdateBatches::encode).toList());
+        return UpdateBatches.encode(operations);
     }
 
     String submit(Update operation) {

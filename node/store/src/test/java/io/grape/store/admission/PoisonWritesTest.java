@@ -8,7 +8,6 @@ import static io.grape.store.admission.LeaderFixture.array;
 import static io.grape.store.admission.LeaderFixture.deleteAny;
 import static io.grape.store.admission.LeaderFixture.encode;
 import static io.grape.store.admission.LeaderFixture.zigzag;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,15 +17,12 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.store.catalog.CatalogCost;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -37,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes that would take minutes, or the whole heap, if they were applied naively. */
 @Tag("extended")
@@ -153,13 +150,13 @@ class PoisonWritesTest {
 
     @Test
     void treeThatWouldFillTheHeapIsRefusedBeforeItIsBuilt() {
-        byte[] emptyMaps = new byte[4_000_000];
-        Arrays.fill(emptyMaps, (byte) 0xA0);
-        byte[] packedPayload = Trees.toCbor(
-                Trees.object().put("payload", array(1_000_000, _ -> "{}").getBytes(UTF_8)));
+        byte[] emptyPoints = encode(List.of(Update.upsert(nCopies(1_000_000, Point.of(1)))));
+        ObjectNode payload = Payloads.empty();
+        Update overwrite = new Update.OverwritePayload(ids(1), payload);
+        payload.putArray("a").addAll(nCopies(1_000_000, Payloads.empty()));
 
-        for (byte[] operations : List.of(emptyMaps, packedPayload)) {
-            assertThat(leader.submit(UpdateBatches.join(List.of(operations))))
+        for (byte[] body : List.of(emptyPoints, encode(List.of(overwrite)))) {
+            assertThat(leader.submit(body))
                     .startsWith("refused WRITE_TOO_EXPENSIVE")
                     .contains("heap");
         }

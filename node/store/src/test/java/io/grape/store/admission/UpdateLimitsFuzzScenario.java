@@ -18,7 +18,7 @@ import io.grape.model.Point;
 import io.grape.model.TextAnalysis;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.update.Update;
 import io.grape.platform.JavaCommand;
 import java.nio.file.Files;
@@ -177,10 +177,8 @@ class UpdateLimitsFuzzScenario {
         System.out.print(batch.stream().map(Case::name).toList());
         try (LeaderFixture leader = new LeaderFixture(directory)) {
             leader.store(1, payload.get());
-            byte[] body = UpdateBatches.join(batch.stream()
-                    .flatMap(part -> nCopies(
-                            part.repeats(), UpdateBatches.encode(part.update().get()))
-                            .stream())
+            byte[] body = UpdateBatches.encode(batch.stream()
+                    .flatMap(part -> nCopies(part.repeats(), part.update().get()).stream())
                     .toList());
             long startNs = THREAD.getCurrentThreadCpuTime();
             long startBytes = THREAD.getCurrentThreadAllocatedBytes();

@@ -7,14 +7,17 @@ import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.ImportRowsEncoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.UpdateAliasesEncoder;
+import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateBatches;
 import io.grape.model.json.UpdateCodec;
+import io.grape.model.log.UpdateBatches;
+import io.grape.platform.testing.GoldenFiles;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
 import io.grape.store.request.Requests;
@@ -46,7 +49,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>{@link #main} fills in the last two columns. Run it with the classes of the release, never those of a later build.
  */
-final class GoldenLog implements AutoCloseable {
+public final class GoldenLog implements AutoCloseable {
     private static final Pattern REPETITION = Pattern.compile("<<(.*?)\\*(\\d+)>>");
     private static final int COLLECTION = 1;
 
@@ -72,15 +75,35 @@ final class GoldenLog implements AutoCloseable {
 
     /** Applies an entry, and returns the reply with hashes of the replicated state and the definitions. */
     String apply(String entry) throws IOException {
-        byte[] frame = new InflaterInputStream(
-                        new ByteArrayInputStream(Base64.getDecoder().decode(entry)))
-                .readAllBytes();
+        byte[] frame = frameOf(entry);
         String reply = replica.apply(new UnsafeBuffer(frame), frame.length);
         int definitions = Arrays.deepHashCode(replica.machine.catalog().all().stream()
                 .map(Collection::encodedDefinition)
                 .toArray());
         long hash = replica.hash();
         return "%s state=%x catalog=%x".formatted(reply.replaceAll("^0: | at .*", ""), hash, definitions);
+    }
+
+    static byte[] frameOf(String entry) throws IOException {
+        return new InflaterInputStream(
+                        new ByteArrayInputStream(Base64.getDecoder().decode(entry)))
+                .readAllBytes();
+    }
+
+    /** Returns the recorded bodies of the well-formed updates in a golden log. */
+    public static List<byte[]> updateBodies(String file) throws IOException {
+        List<byte[]> bodies = new ArrayList<>();
+        for (String line : GoldenFiles.lines(file)) {
+            if (line.startsWith("update ") || line.startsWith("raw update ")) {
+                UnsafeBuffer frame = new UnsafeBuffer(frameOf(line.split("\t")[1]));
+                UpdateDecoder update = new UpdateDecoder().wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder());
+                update.skipShards();
+                byte[] body = new byte[update.operationsLength()];
+                update.getOperations(body, 0, body.length);
+                bodies.add(body);
+            }
+        }
+        return bodies;
     }
 
     private String entryOf(String command) throws IOException {
@@ -136,17 +159,14 @@ final class GoldenLog implements AutoCloseable {
                         .encode(buffer);
             case "plain" -> plainUpsert(text.getBytes(UTF_8), buffer);
             case "import" -> importRow(text.getBytes(UTF_8), buffer);
-            // As the Java client encodes the operations, as any other client may, and verbatim.
-            case "client" ->
+            case "update" ->
                 update(
-                        UpdateBatches.join(Trees.fromJson(text)
+                        UpdateBatches.encode(Trees.fromJson(text)
                                 .valueStream()
                                 .map(UpdateCodec::decode)
-                                .map(UpdateBatches::encode)
                                 .toList()),
                         buffer);
-            case "update" -> update(Trees.toCbor(Trees.fromJson(text)), buffer);
-            case "cbor" -> update(HexFormat.of().parseHex(text), buffer);
+            case "body" -> update(HexFormat.of().parseHex(text.replaceAll("#.*| ", "")), buffer);
             default -> throw new IllegalArgumentException(command);
         };
         if (new RequestView().tryWrap(buffer, 0, length)) {

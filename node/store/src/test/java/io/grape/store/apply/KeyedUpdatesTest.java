@@ -16,10 +16,10 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.UpdateBatches;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
@@ -277,8 +277,7 @@ class KeyedUpdatesTest {
     }
 
     private String update(Update... operations) {
-        byte[] body = UpdateBatches.join(
-                Stream.of(operations).map(UpdateBatches::encode).toList());
+        byte[] body = UpdateBatches.encode(List.of(operations));
         return submit(new Requests().update(9, index, COLLECTION, body));
     }
 

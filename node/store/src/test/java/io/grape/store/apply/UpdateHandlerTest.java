@@ -17,7 +17,7 @@ import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
@@ -26,6 +26,7 @@ import io.grape.model.update.Update;
 import io.grape.query.index.StoreIndex;
 import io.grape.query.trace.RequestTracer;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.admission.UpdateValidator;
 import io.grape.store.admission.WriteValidator;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.capacity.IndexingBackpressure;
@@ -59,7 +60,6 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -143,8 +143,7 @@ class UpdateHandlerTest {
     }
 
     private static byte[] body(Update... operations) {
-        return UpdateBatches.join(
-                Stream.of(operations).map(UpdateBatches::encode).toList());
+        return UpdateBatches.encode(List.of(operations));
     }
 
     /** Returns the entry that the leader would append. */
@@ -434,10 +433,14 @@ class UpdateHandlerTest {
             body[random.nextInt(body.length)] ^=
                     (byte) (random.nextBoolean() ? 1 << random.nextInt(8) : random.nextInt());
             long sequenceBefore = store.writerView().sequence();
+            RequestView entry = propose(body);
+            try {
+                new UpdateValidator(256 << 20).validate(entry, machine, 1);
+            } catch (GrapeException refused) {
+                continue;
+            }
 
-            assertThat(apply(propose(body), () -> {}))
-                    .as("seed %d, input %d", seed, i)
-                    .doesNotStartWith("INTERNAL");
+            assertThat(apply(entry, () -> {})).as("seed %d, input %d", seed, i).doesNotStartWith("INTERNAL");
             assertThat(reply.endsWith("replaced") || store.writerView().sequence() == sequenceBefore)
                     .isTrue();
         }

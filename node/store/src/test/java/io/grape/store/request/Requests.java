@@ -9,7 +9,7 @@ import io.grape.codecs.sbe.TimeAdvanceEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.json.CatalogCodec;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.log.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Update;
@@ -71,7 +71,7 @@ public final class Requests {
 
     /** Encodes an update of shard 0, without a storage limit. */
     public Requests update(long client, long sequence, int collectionId, Update operation) {
-        return update(client, sequence, collectionId, UpdateBatches.join(List.of(UpdateBatches.encode(operation))));
+        return update(client, sequence, collectionId, UpdateBatches.encode(List.of(operation)));
     }
 
     public Requests update(long client, long sequence, int collectionId, byte[] body) {

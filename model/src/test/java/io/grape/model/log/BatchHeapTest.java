@@ -1,20 +1,19 @@
-package io.grape.model.json;
+package io.grape.model.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.model.ModelException;
 import io.grape.model.Point;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
-import java.math.BigInteger;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BatchHeapTest {
     private static long estimate(Update update) {
-        return BatchHeap.estimate(UpdateBatches.encode(update), Long.MAX_VALUE);
+        byte[] body = UpdateBatches.encode(List.of(update));
+        return BatchHeap.estimate(body, 0, body.length, Long.MAX_VALUE);
     }
 
     @Test
@@ -25,12 +24,5 @@ class BatchHeapTest {
                 .isGreaterThan(80_000);
         assertThat(estimate(Update.deletePayload(Selector.ids(1), "a" + ".a".repeat(63))))
                 .isGreaterThan(4_000);
-    }
-
-    @Test
-    void hugeNumberIsRejectedWithoutBeingPrinted() {
-        byte[] body = Trees.toCbor(Trees.object().put("by", BigInteger.ONE.shiftLeft(32_000_000)));
-
-        assertThatThrownBy(() -> BatchHeap.estimate(body, Long.MAX_VALUE)).isInstanceOf(ModelException.class);
     }
 }
