@@ -299,8 +299,6 @@
         <field name="maxBatchPoints" id="9" type="int32" description="Maximum points per message. An upsert or delete that must be atomic may have more"/>
         <field name="commitIndex" id="14" type="int64" description="Node's commit index; the client's initial knownIndex"/>
         <field name="groupId" id="15" type="int32" description="Group described by leaderNodeId, leaderTerm and commitIndex"/>
-        <field name="isShared" id="16" type="BooleanType" description="Whether the session is shared; otherwise it has the rights of the key that opened it"/>
-        <field name="featureVersion" id="17" type="int32" description="Feature version that the group has activated; 0 if the session was rejected"/>
         <field name="clusterId" id="18" type="int64" description="Identifies the node's cluster; 0 until the node knows it, or if the session was rejected"/>
         <group name="members" id="10" dimensionType="groupSizeEncoding" description="Cluster members">
             <field name="nodeId" id="11" type="int32" description="Node id"/>
@@ -362,13 +360,17 @@
         <field name="collectionId" id="7" type="int32" description="Collection id"/>
         <field name="dimension" id="8" type="int32" description="Vector dimension"/>
         <field name="knownIndex" id="14" type="int64" description="Highest log index seen before the first attempt"/>
-        <field name="groupId" id="16" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="groupId" id="16" type="int32" description="Target group; null = owner of the first point, or with a shard key the only data group"/>
         <field name="isBulk" id="17" type="BooleanType" description="Whether the write is exempt from indexing back-pressure"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <field name="isChecked" id="31" type="BooleanType" description="Whether the client checked the request against its cached schema, and repeats it after STALE_CATALOG"/>
         <group name="points" id="9" dimensionType="groupSizeEncoding" description="Points, in the same order as vectors">
             <field name="id" id="10" type="pointId" description="Point id"/>
-            <field name="payloadLength" id="11" type="int32" description="Payload length in bytes; 0 if none"/>
             <field name="expectedVersion" id="15" type="int64" description="Required version; -1 = must not exist; null = any"/>
+            <field name="payloadLength" id="11" type="int32" description="Payload length in bytes; 0 if none"/>
         </group>
+        <data name="shardKey" id="32" type="varDataEncoding" description="Byte 0 and a big-endian uint64, or byte 1 and UTF-8 text; empty without custom sharding"/>
+        <data name="vectorName" id="33" type="varStringEncoding" description="Name of a dense vector; empty for the default vector"/>
         <data name="vectors" id="12" type="varDataEncoding" description="dimension float32 values per point"/>
         <data name="payloads" id="13" type="varDataEncoding" description="Concatenated payloads"/>
     </sbe:message>
@@ -381,11 +383,14 @@
         <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
         <field name="collectionId" id="7" type="int32" description="Collection id"/>
         <field name="knownIndex" id="10" type="int64" description="Highest log index seen before the first attempt"/>
-        <field name="groupId" id="12" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="groupId" id="12" type="int32" description="Target group; null = owner of the first point, or with a shard key the only data group"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <field name="isChecked" id="31" type="BooleanType" description="Whether the client checked the request against its cached schema, and repeats it after STALE_CATALOG"/>
         <group name="points" id="8" dimensionType="groupSizeEncoding" description="Points to delete">
             <field name="id" id="9" type="pointId" description="Point id"/>
             <field name="expectedVersion" id="11" type="int64" description="Required version; -1 = must not exist; null = any"/>
         </group>
+        <data name="shardKey" id="32" type="varDataEncoding" description="Byte 0 and a big-endian uint64, or byte 1 and UTF-8 text; empty without custom sharding"/>
     </sbe:message>
     <sbe:message name="Get" id="24" description="Reads points by id">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -393,12 +398,19 @@
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
         <field name="collectionId" id="4" type="int32" description="Collection id"/>
         <field name="consistency" id="5" type="Consistency" description="Consistency level"/>
-        <field name="withVectors" id="6" type="BooleanType" description="Whether to return vectors and payloads"/>
-        <field name="groupId" id="9" type="int32" description="Target group; null = owner of the first point"/>
+        <field name="withVectors" id="6" type="BooleanType" description="Whether to return the vector that vectorName names"/>
+        <field name="groupId" id="9" type="int32" description="Target group; null = owner of the first point, or with a shard key the only data group"/>
         <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <field name="isChecked" id="31" type="BooleanType" description="Whether the client checked the request against its cached schema, and repeats it after STALE_CATALOG"/>
+        <field name="withPayload" id="34" type="BooleanType" description="Whether to return payloads"/>
+        <field name="isOnlyVector" id="35" type="BooleanType" description="Whether the collection must have no other vector"/>
+        <field name="maxBytes" id="36" type="int32" description="Limit on the vectors and payloads of the reply; 0 = the maximum message length"/>
         <group name="points" id="7" dimensionType="groupSizeEncoding" description="Points to read">
             <field name="id" id="8" type="pointId" description="Point id"/>
         </group>
+        <data name="shardKey" id="32" type="varDataEncoding" description="Byte 0 and a big-endian uint64, or byte 1 and UTF-8 text; empty without custom sharding"/>
+        <data name="vectorName" id="33" type="varStringEncoding" description="Name of a dense vector; empty for the default vector"/>
     </sbe:message>
     <sbe:message name="Search" id="25" description="Finds the k nearest points">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -412,6 +424,12 @@
         <field name="ef" id="10" type="int32" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
         <field name="scoreLimit" id="11" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
         <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
+        <field name="isChecked" id="31" type="BooleanType" description="Whether the client checked the request against its cached schema, and repeats it after STALE_CATALOG"/>
+        <field name="withPayload" id="34" type="BooleanType" description="Whether to return payloads"/>
+        <data name="shardKey" id="32" type="varDataEncoding" description="Byte 0 and a big-endian uint64, or byte 1 and UTF-8 text; empty without custom sharding"/>
+        <data name="vectorName" id="33" type="varStringEncoding" description="Name of a dense vector; empty for the default vector"/>
+        <data name="filter" id="35" type="varDataEncoding" description="A filter as in the body of an Update, of at most 64 KiB; empty for all points"/>
         <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
     </sbe:message>
     <sbe:message name="ListCollections" id="26" description="Lists the collections">
@@ -533,8 +551,9 @@
             <field name="id" id="7" type="pointId" description="Point id"/>
             <field name="version" id="8" type="int64" description="Log index of the point's last write; -1 if missing"/>
             <field name="payloadLength" id="9" type="int32" description="Payload length in bytes"/>
+            <field name="hasVector" id="12" type="BooleanType" description="Whether the reply has a vector for the point"/>
         </group>
-        <data name="vectors" id="10" type="varDataEncoding" description="dimension float32 values per existing point"/>
+        <data name="vectors" id="10" type="varDataEncoding" description="dimension float32 values per point that has a vector"/>
         <data name="payloads" id="11" type="varDataEncoding" description="Concatenated payloads"/>
     </sbe:message>
     <sbe:message name="SearchReply" id="43" description="Returns the results of Search">
@@ -548,12 +567,21 @@
         <field name="shardsHash" id="12" type="int64" description="Order-independent hash of the shards covered"/>
         <field name="exact" id="14" type="BooleanType" description="Whether the results are exact"/>
         <field name="ef" id="13" type="int32" description="Candidate list size; 0 if the graph was not used"/>
+        <field name="visited" id="16" type="int64" description="Number of points considered"/>
+        <field name="matches" id="17" type="int64" description="Estimated number of points that match the shard key and the filter"/>
         <group name="hits" id="8" dimensionType="groupSizeEncoding" description="Up to k results, nearest first">
             <field name="id" id="9" type="pointId" description="Point id"/>
             <field name="score" id="10" type="float" description="Similarity or distance, depending on the metric"/>
             <field name="version" id="11" type="int64" description="Log index of the point's last write"/>
+            <field name="payloadLength" id="18" type="int32" description="Payload length in bytes; 0 if there is none or it was not requested"/>
+        </group>
+        <group name="indexes" id="19" dimensionType="groupSizeEncoding" description="Payload indexes that the filter used">
+            <data name="path" id="20" type="varStringEncoding" description="Indexed field"/>
         </group>
         <data name="sealedShards" id="15" type="varDataEncoding" description="Covered shards that are sealed for migration, 2 bytes each"/>
+        <data name="payloads" id="21" type="varDataEncoding" description="Concatenated payloads"/>
+        <data name="metric" id="22" type="varStringEncoding" description="Metric of the scores, such as COSINE"/>
+        <data name="strategy" id="23" type="varStringEncoding" description="Access path, such as graph"/>
     </sbe:message>
     <sbe:message name="CollectionsReply" id="44" description="Returns the results of ListCollections">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -968,89 +996,6 @@
         <field name="shardsHash" id="6" type="int64" description="Order-independent hash of the shards covered"/>
         <data name="sealedShards" id="7" type="varDataEncoding" description="Covered shards that are sealed for migration, 2 bytes each; empty if a result contains counts"/>
         <data name="body" id="8" type="varDataEncoding" description="CBOR array with one result per stage"/>
-    </sbe:message>
-    <sbe:message name="NamedUpsert" id="470" description="An Upsert that checks the name of its collection">
-        <field name="sessionId" id="1" type="int64" description="Session id"/>
-        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
-        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
-        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
-        <field name="collectionId" id="7" type="int32" description="Collection id"/>
-        <field name="dimension" id="8" type="int32" description="Vector dimension"/>
-        <field name="knownIndex" id="14" type="int64" description="Highest log index seen before the first attempt"/>
-        <field name="groupId" id="16" type="int32" description="Target group; null = owner of the first point"/>
-        <field name="isBulk" id="17" type="BooleanType" description="Whether the write is exempt from indexing back-pressure"/>
-        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
-        <group name="points" id="9" dimensionType="groupSizeEncoding" description="Points, in the same order as vectors">
-            <field name="id" id="10" type="pointId" description="Point id"/>
-            <field name="payloadLength" id="11" type="int32" description="Payload length in bytes; 0 if none"/>
-            <field name="expectedVersion" id="15" type="int64" description="Required version; -1 = must not exist; null = any"/>
-        </group>
-        <data name="vectors" id="12" type="varDataEncoding" description="dimension float32 values per point"/>
-        <data name="payloads" id="13" type="varDataEncoding" description="Concatenated payloads"/>
-    </sbe:message>
-    <sbe:message name="NamedDelete" id="471" description="A Delete that checks the name of its collection">
-        <field name="sessionId" id="1" type="int64" description="Session id"/>
-        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
-        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
-        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
-        <field name="tableEpoch" id="6" type="int64" description="Epoch of the shard table used for routing"/>
-        <field name="collectionId" id="7" type="int32" description="Collection id"/>
-        <field name="knownIndex" id="10" type="int64" description="Highest log index seen before the first attempt"/>
-        <field name="groupId" id="12" type="int32" description="Target group; null = owner of the first point"/>
-        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
-        <group name="points" id="8" dimensionType="groupSizeEncoding" description="Points to delete">
-            <field name="id" id="9" type="pointId" description="Point id"/>
-            <field name="expectedVersion" id="11" type="int64" description="Required version; -1 = must not exist; null = any"/>
-        </group>
-    </sbe:message>
-    <sbe:message name="NamedGet" id="472" description="A Get that checks the name of its collection, and selects payloads separately">
-        <field name="sessionId" id="1" type="int64" description="Session id"/>
-        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
-        <field name="collectionId" id="4" type="int32" description="Collection id"/>
-        <field name="consistency" id="5" type="Consistency" description="Consistency level"/>
-        <field name="withVectors" id="6" type="BooleanType" description="Whether to return the default vector, which must be the only one"/>
-        <field name="groupId" id="9" type="int32" description="Target group; null = owner of the first point"/>
-        <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
-        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
-        <field name="withPayload" id="31" type="BooleanType" description="Whether to return payloads"/>
-        <group name="points" id="7" dimensionType="groupSizeEncoding" description="Points to read">
-            <field name="id" id="8" type="pointId" description="Point id"/>
-        </group>
-    </sbe:message>
-    <sbe:message name="NamedSearch" id="473" description="A Search that checks the name of its collection, and can return payloads">
-        <field name="sessionId" id="1" type="int64" description="Session id"/>
-        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
-        <field name="collectionId" id="4" type="int32" description="Collection id"/>
-        <field name="k" id="5" type="int32" description="Maximum number of results, at least 1"/>
-        <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
-        <field name="groupId" id="8" type="int32" description="Target group; may be null if there is one data group"/>
-        <field name="exact" id="13" type="BooleanType" description="Whether to scan all points instead of using the graph"/>
-        <field name="ef" id="10" type="int32" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
-        <field name="scoreLimit" id="11" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
-        <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
-        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
-        <field name="withPayload" id="31" type="BooleanType" description="Whether to return payloads"/>
-        <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
-    </sbe:message>
-    <sbe:message name="SearchHits" id="474" description="The body of the QueryReply to NamedSearch">
-        <field name="points" id="1" type="int64" description="Number of the collection's points in the group"/>
-        <field name="scanned" id="2" type="int64" description="Number of points compared at full precision"/>
-        <field name="visited" id="3" type="int64" description="Number of points considered"/>
-        <field name="ef" id="4" type="int32" description="Candidate list size; 0 if the graph was not used"/>
-        <field name="exact" id="5" type="BooleanType" description="Whether the results are exact"/>
-        <group name="hits" id="6" dimensionType="groupSizeEncoding" description="Up to k results, nearest first">
-            <field name="id" id="7" type="pointId" description="Point id"/>
-            <field name="score" id="8" type="float" description="Similarity or distance, depending on the metric"/>
-            <field name="version" id="9" type="int64" description="Version of the point's last write"/>
-            <data name="payload" id="10" type="varDataEncoding" description="JSON object; empty if there is none or it was not requested"/>
-        </group>
-        <data name="metric" id="11" type="varStringEncoding" description="Metric of the scores, such as COSINE"/>
-        <data name="strategy" id="12" type="varStringEncoding" description="Access path, such as graph"/>
     </sbe:message>
     <sbe:message name="RenameCollection" id="136" description="Renames a collection, keeping its id and points">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

@@ -1,5 +1,7 @@
 package io.grape.client;
 
+import io.grape.client.internal.call.KeyedWrites;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.Position;
 import io.grape.client.feed.Change;
@@ -20,8 +22,7 @@ import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.NamedDeleteDecoder;
-import io.grape.codecs.sbe.NamedUpsertDecoder;
+import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
@@ -154,16 +155,21 @@ public final class ChangeFeed {
                 changes, new Position(reply.groupId(), reply.nextIndex()), reply.nextIndex() > reply.index());
     }
 
-    /** Returns the change that the same write would have made as an {@code Update}. */
-    private Change asUpdate(Change plain) {
-        List<PointId> ids = plain.points().stream().map(Hit::id).toList();
+    /** Reports a write of the collection API as an {@code Update}, so that the choice of its message does not show. */
+    private Change present(Change plain, BooleanType isChecked, byte[] shardKey) {
+        if (isChecked != BooleanType.TRUE && shardKey.length == 0) {
+            return plain;
+        }
         Update operation = plain.kind() == Change.Kind.DELETED
-                ? Update.delete(Selector.ids(ids))
-                : Update.upsert(plain.points().stream()
-                        .map(hit -> new Point(hit.id(), hit.vectors(), hit.payload()))
-                        .toList());
+                ? Update.delete(Selector.ids(plain.points().stream().map(Hit::id).toList()))
+                : Update.upsert(plain.points().stream().map(hit -> new Point(hit.id(), hit.vectors(), hit.payload())).toList());
+        if (shardKey.length > 0) {
+            operation = operation.shardKey(ShardKey.fromBytes(shardKey, 0, shardKey.length));
+        }
         BitSet shards = new BitSet();
-        new Splitter(router, false).byOwner(plain.collectionId(), ids).forEach(slice -> shards.or(slice.shards()));
+        for (PointId id : KeyedWrites.routingIds(operation)) {
+            shards.set(router.table().shardOf(plain.collectionId(), id.high(), id.low()));
+        }
         Change.Batch batch = new Change.Batch(List.of(operation), shards);
         return new Change(plain.position(), Change.Kind.UPDATED, plain.collectionId(), "", List.of(), null, batch);
     }
@@ -175,14 +181,12 @@ public final class ChangeFeed {
     private Change decodeChange(DirectBuffer buffer, int frameOffset, Position position) {
         MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, frameOffset);
         return switch (header.templateId()) {
-            case UpsertDecoder.TEMPLATE_ID -> decodeUpsert(buffer, frameOffset, header, position);
-            case NamedUpsertDecoder.TEMPLATE_ID -> asUpdate(decodeUpsert(buffer, frameOffset, header, position));
+            case UpsertDecoder.TEMPLATE_ID -> decodeUpsert(new UpsertDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case UpdateDecoder.TEMPLATE_ID ->
                 decodeUpdate(new UpdateDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case ImportRowsDecoder.TEMPLATE_ID ->
                 decodeImport(new ImportRowsDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
-            case DeleteDecoder.TEMPLATE_ID -> decodeDelete(buffer, frameOffset, header, position);
-            case NamedDeleteDecoder.TEMPLATE_ID -> asUpdate(decodeDelete(buffer, frameOffset, header, position));
+            case DeleteDecoder.TEMPLATE_ID -> decodeDelete(new DeleteDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case CreateCollectionDecoder.TEMPLATE_ID -> {
                 CreateCollectionDecoder create =
                         new CreateCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
@@ -265,23 +269,18 @@ public final class ChangeFeed {
         return new Change(position, Change.Kind.UPDATED, update.collectionId(), "", List.of(), null, batch);
     }
 
-    /** Also decodes a {@code NamedDelete}, which only has a longer block. */
-    private static Change decodeDelete(
-            DirectBuffer buffer, int frameOffset, MessageHeaderDecoder header, Position position) {
-        DeleteDecoder delete = new DeleteDecoder()
-                .wrap(buffer, frameOffset + header.encodedLength(), header.blockLength(), header.version());
+private Change decodeDelete(DeleteDecoder delete, Position position) {
         List<Hit> points = new ArrayList<>();
         for (DeleteDecoder.PointsDecoder point : delete.points()) {
             points.add(idOnly(new PointId(point.id().high(), point.id().low())));
         }
-        return new Change(position, Change.Kind.DELETED, delete.collectionId(), "", points);
+        byte[] key = new byte[delete.shardKeyLength()];
+delete.getShardKey(key, 0, key.length);
+Change change = new Change(position, Change.Kind.DELETED, delete.collectionId(), "", points);
+return present(change, delete.isChecked(), key);
     }
 
-    /** Also decodes a {@code NamedUpsert}, which only has a longer block. */
-    private static Change decodeUpsert(
-            DirectBuffer buffer, int frameOffset, MessageHeaderDecoder header, Position position) {
-        UpsertDecoder upsert = new UpsertDecoder()
-                .wrap(buffer, frameOffset + header.encodedLength(), header.blockLength(), header.version());
+private Change decodeUpsert(UpsertDecoder upsert, Position position) {
         int dimension = upsert.dimension();
         UpsertDecoder.PointsDecoder point = upsert.points();
         int count = point.count();
@@ -296,7 +295,11 @@ public final class ChangeFeed {
             versions[i] = point.expectedVersion(); // The node puts the assigned version here.
             payloadLengths[i] = point.payloadLength();
         }
-        int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
+        byte[] key = new byte[upsert.shardKeyLength()];
+upsert.getShardKey(key, 0, key.length);
+String vectorName = upsert.vectorName();
+DirectBuffer buffer = upsert.buffer();
+int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
         int payloadOffset = vectorsOffset + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
         List<Hit> points = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -307,10 +310,11 @@ public final class ChangeFeed {
             byte[] payload = new byte[payloadLengths[i]];
             buffer.getBytes(payloadOffset, payload);
             payloadOffset += payload.length;
-            Map<String, Vector> vectors = Map.of(Vector.DEFAULT_NAME, Vector.dense(vector));
+            Map<String, Vector> vectors = Map.of(vectorName, Vector.dense(vector));
             points.add(
                     new Hit(new PointId(idsHigh[i], idsLow[i]), versions[i], 1, Payloads.lazy(payload), vectors, null));
         }
-        return new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
+        Change change = new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
+return present(change, upsert.isChecked(), key);
     }
 }

@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes the points of one collection, and changes its schema.
  *
- * <p>Simple searches, retrievals, upserts and deletes are sent as compact messages. That affects only their speed.
+ * <p>Simple searches, retrievals, upserts and deletes are sent as plain messages. That affects only their speed.
  *
  * <p>The threading, timeout, cancellation and error rules of {@link GrapeClient} apply.
  *
@@ -196,7 +196,7 @@ public final class CollectionClient {
 
     /** Asynchronous version of {@link #query(QueryRequest)}. */
     public CompletableFuture<QueryResult> queryAsync(QueryRequest request) {
-        return readAsync(Coordinator.onlyStage(request), call -> call.query(request));
+        return readAsync(Coordinator.onlyStage(request, options.shardKeys()), call -> call.query(request));
     }
 
     /**
@@ -243,7 +243,7 @@ public final class CollectionClient {
     /** Asynchronous version of {@link #retrieve(RetrieveRequest)}. */
     public CompletableFuture<List<Hit>> retrieveAsync(RetrieveRequest request) {
         return readAsync(
-                Coordinator.onlyStage(request), call -> call.coordinator().retrieve(request));
+                Coordinator.onlyStage(request, options.shardKeys()), call -> call.coordinator().retrieve(request));
     }
 
     /**

@@ -111,9 +111,9 @@ public final class SequencedWrites {
             Updates.checkSharding(operation, collection.schema());
             Updates.checkVectors(operation, collection.schema());
         }
-        List<Splitter.Slice> owners = new Splitter(router, false).byOwner(collection.id(), routingIds);
+        List<Splitter.Slice> owners = new Splitter(router).byOwner(collection.id(), routingIds);
         RequestValidator.checkOneGroup(owners.size() == 1);
-        // Never a compact message: a replay, perhaps after an upgrade, must have the type of the recorded outcome.
+        // Never a plain message: a replay, perhaps after an upgrade, must have the type of the recorded outcome.
         ClientRequest request = new UpdateWrite(
                         collection, operations, owners.getFirst().shards())
                 .toUpdate(

@@ -51,7 +51,7 @@ class CollectionClientScenario extends ClientFixture {
         startNodes(1);
         GrapeClient client = GrapeClient.connect(configWithoutResends().build());
         // The scripts answer only Query messages.
-        client.router().disableCompactMessages();
+        client.router().disablePlainMessages();
         return client;
     }
 

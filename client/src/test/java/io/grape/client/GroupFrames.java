@@ -68,7 +68,7 @@ final class GroupFrames {
     /** The table from which replies derive their shard coverage. */
     static volatile ShardTable coverageTable = TWO_GROUP_TABLE;
 
-    private static ShardCoverage coverage(int group) {
+    static ShardCoverage coverage(int group) {
         return ShardCoverage.of(coverageTable, group);
     }
 
@@ -138,7 +138,8 @@ final class GroupFrames {
                     .high(0)
                     .low(result.ids()[i]);
         }
-        reply.putSealedShards(new byte[0], 0, 0);
+        reply.indexesCount(0);
+reply.putSealedShards(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0).metric("DOT").strategy("graph");
         return toFrame(buffer, reply.limit());
     }
 

@@ -1,5 +1,16 @@
 package io.grape.client;
 
+import io.grape.model.schema.Sharding;
+import io.grape.shards.ShardCoverage;
+import io.grape.codecs.sbe.SearchReplyEncoder;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.key.ShardKey;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.VectorSpec;
+import io.grape.shards.ShardHash;
 import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +21,6 @@ import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.SearchHitsEncoder;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
@@ -58,28 +68,28 @@ class MessageChoiceScenario extends ClientFixture {
     }
 
     @Test
-    void onlySimpleRequestsAreCompact() {
+    void onlySimpleRequestsArePlain() {
         try (GrapeClient client = connectToTwoGroups()) {
             CollectionClient words = client.on(WORDS);
             assertSends(
-                    Operation.NAMED_SEARCH,
+                    Operation.SEARCH,
                     () -> words.query(nearest(1, 2)),
+                    () -> words.query(nearest(1, 2).where(Filter.field("year").lt(2000))),
                     () -> words.queryAsync(nearest(1, 2).offset(3).ef(9).scoreThreshold(0f))
                             .join());
             assertSends(
-                    Operation.NAMED_GET,
+                    Operation.GET,
                     () -> words.onNode(1).retrieve(RetrieveRequest.of(1).withVectors(VectorSelector.ALL)));
             assertSends(
-                    Operation.NAMED_UPSERT,
+                    Operation.UPSERT,
                     () -> words.upsert(POINT),
                     () -> words.upsert(Point.of(new UUID(1, 2), new float[2])));
             assertSends(
-                    Operation.NAMED_DELETE,
+                    Operation.DELETE,
                     () -> words.delete(1, 2, 3),
                     () -> words.deleteAsync(Selector.ids(1)).join());
             assertSends(
                     Operation.QUERY,
-                    () -> words.query(nearest(1, 2).where(Filter.field("year").lt(2000))),
                     () -> words.query(nearest(1, 2).using("image")),
                     () -> words.query(nearest(1, 2).withVectors(VectorSelector.ALL)),
                     () -> words.retrieve(RetrieveRequest.of(1).withPayload(PayloadSelector.include("title"))));
@@ -101,15 +111,38 @@ class MessageChoiceScenario extends ClientFixture {
     }
 
     @Test
-    void generalMessageDecidesWhenTheSchemaHasChanged() {
+    void oneShardKeyAndOneNamedDenseVectorArePlain() {
+        CollectionSchema schema = CollectionSchema.empty()
+                .withVector("image", VectorSpec.dense(2, Metric.DOT))
+                .withVector("tokens", VectorSpec.multi(2, Metric.DOT))
+                .sharding(Sharding.BY_KEY);
+        var definition = new CollectionDefinition(ShardHash.BY_KEY_FLAG | 8, "keyed", List.of(), schema, 0);
+        Point image = Point.of(1).vector("image", 1, 2);
+        QueryRequest search = nearest(1, 2).using("image").where(Filter.field("year").lt(2000));
+        try (GrapeClient client = connectToTwoGroups()) {
+            CollectionClient all = client.on(new CollectionInfo(definition, 0, 0, 0));
+            CollectionClient tenant = all.withShardKey(ShardKey.of("acme"));
+            assertSends(Operation.UPSERT, () -> tenant.upsert(image));
+            assertSends(Operation.DELETE, () -> tenant.delete(1, 2, 3));
+            assertSends(Operation.GET, () -> tenant.retrieve(RetrieveRequest.of(1, 2, 3, 4, 5, 6).withVectors(VectorSelector.of("image"))));
+            assertThat(cluster.requests).hasSize(1);
+            assertSends(Operation.SEARCH, () -> tenant.query(search), () -> tenant.queryAsync(search).join());
+            assertThat(cluster.requests).hasSize(1);
+            assertSends(Operation.UPDATE, () -> tenant.upsert(image.vector("tokens", 1, 2)), () -> tenant.upsert(Point.of(1).vector("tokens", 1, 2)));
+            assertSends(Operation.QUERY, () -> all.query(search), () -> tenant.query(search.using("tokens")),
+                    () -> tenant.retrieve(RetrieveRequest.of(1).withVectors(VectorSelector.ALL)));
+        }
+    }
+
+    @Test
+    void onlyAReplyThatIsTooLargeRepeatsASearchAsAQuery() {
         try (GrapeClient client = connectToTwoGroups()) {
             CollectionClient words = client.on(WORDS);
-            assertThat(sent(ErrorCode.UNKNOWN_VECTOR, () -> words.upsert(POINT)))
-                    .containsExactly(Operation.NAMED_UPSERT, Operation.UPDATE);
-            assertThat(sent(
-                            ErrorCode.UNKNOWN_VECTOR,
-                            () -> words.queryAsync(nearest(1, 2)).join()))
-                    .containsExactly(Operation.NAMED_SEARCH, Operation.QUERY);
+            ThrowingCallable search = () -> words.queryAsync(nearest(1, 2)).join();
+            assertThat(sent(ErrorCode.MESSAGE_TOO_LARGE, search)).containsExactly(Operation.SEARCH, Operation.QUERY);
+            for (ErrorCode code : List.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.NOT_FINITE)) {
+                assertThat(sent(code, search)).containsExactly(Operation.SEARCH);
+            }
         }
     }
 
@@ -158,18 +191,13 @@ class MessageChoiceScenario extends ClientFixture {
     private static void serveHit(FakeNode node, Request request) {
         int group = GroupFrames.groupOf(request);
         byte[] payload = Payloads.toBytes(POINT.payload());
-        var body =
-                new SearchHitsEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
-        body.hitsCount(1)
-                .next()
-                .score(group)
-                .version(7)
-                .putPayload(payload, 0, payload.length)
-                .id()
-                .low(group);
-        body.metric("COSINE").strategy("graph");
-        node.reply(
-                request,
-                GroupFrames.query(request, group, 1, Arrays.copyOf(body.buffer().byteArray(), body.limit())));
+ShardCoverage coverage = GroupFrames.coverage(group);
+var reply = new SearchReplyEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
+reply.sessionId(request.sessionId()).correlationId(request.correlationId()).groupId(group).index(1);
+reply.shardCount(coverage.count()).shardsHash(coverage.hash());
+reply.hitsCount(1).next().score(group).version(7).payloadLength(payload.length).id().low(group);
+reply.indexesCount(0);
+reply.putSealedShards(payload, 0, 0).putPayloads(payload, 0, payload.length).metric("COSINE").strategy("graph");
+node.reply(request, Arrays.copyOf(reply.buffer().byteArray(), reply.limit()));
     }
 }

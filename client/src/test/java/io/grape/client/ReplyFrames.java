@@ -139,7 +139,8 @@ public final class ReplyFrames {
         for (int i = 0; i < ids.length; i++) {
             hits.next().score(scores[i]).version(i + 1).id().high(0).low(ids[i]);
         }
-        encoder.putSealedShards(new byte[0], 0, 0);
+        encoder.indexesCount(0);
+encoder.putSealedShards(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0).metric("DOT").strategy("graph");
         return toFrame(buffer, encoder.limit());
     }
 
@@ -166,7 +167,7 @@ public final class ReplyFrames {
             boolean hasPayload = id % 4 == 0 && dimension > 0;
             points.next()
                     .version(isPresent ? id * 10 : PointBatch.ABSENT_VERSION)
-                    .payloadLength(hasPayload ? 1 : 0)
+                    .payloadLength(hasPayload ? 1 : 0).hasVector(isPresent && dimension > 0 ? BooleanType.TRUE : BooleanType.FALSE)
                     .id()
                     .high(0)
                     .low(id);

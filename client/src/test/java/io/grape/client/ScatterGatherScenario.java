@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import io.grape.client.ClientFixture.RecordingCallback;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -90,7 +91,9 @@ class ScatterGatherScenario extends ClientFixture {
         }
         text.append(':');
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        int length = upsert.vectorsLength();
+        upsert.skipShardKey();
+upsert.skipVectorName();
+int length = upsert.vectorsLength();
         upsert.getVectors(bytes, 0, length);
         for (int offset = 0; offset < length; offset += Float.BYTES) {
             text.append(' ').append(bytes.getFloat(offset, ByteOrder.LITTLE_ENDIAN));

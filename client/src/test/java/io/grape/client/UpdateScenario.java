@@ -79,7 +79,7 @@ class UpdateScenario extends ClientFixture {
         settings.accept(config);
         GrapeClient client = GrapeClient.connect(config.build());
         // The scripted node decodes only Update messages.
-        client.router().disableCompactMessages();
+        client.router().disablePlainMessages();
         return client;
     }
 
@@ -360,7 +360,7 @@ class UpdateScenario extends ClientFixture {
         Update delete = Update.delete(ids(LongStream.range(0, 15_000).toArray()));
         assertThat(UpdateBatches.maxSize(upsert)).isGreaterThan(cluster.maxMessageLength);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
-            client.router().disableCompactMessages();
+            client.router().disablePlainMessages();
             client.on(WORDS).update(upsert);
             client.on(WORDS).update(delete);
             assertThatThrownBy(() -> client.on(WORDS).atomic().update(upsert, delete))
@@ -442,8 +442,8 @@ class UpdateScenario extends ClientFixture {
                 LongStream.of(ids).mapToObj(id -> Point.of(id, new float[2])).toList();
         Point wide = plain.getFirst().payload(Map.of("text", "x".repeat(2 * MessageLimits.PART_BYTES)));
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
-            assertThat(messagesOf(client, Update.upsert(plain))).containsExactly(Operation.NAMED_UPSERT);
-            assertThat(messagesOf(client, Update.delete(ids(ids)))).containsExactly(Operation.NAMED_DELETE);
+            assertThat(messagesOf(client, Update.upsert(plain))).containsExactly(Operation.UPSERT);
+            assertThat(messagesOf(client, Update.delete(ids(ids)))).containsExactly(Operation.DELETE);
             assertThat(messagesOf(client, Update.upsert(wide))).containsExactly(Operation.UPDATE);
         }
     }
@@ -456,7 +456,7 @@ class UpdateScenario extends ClientFixture {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             assertThat(messagesOf(client, documents(Map.of("text", "x".repeat(4_000), "page", 1))))
-                    .containsExactly(Operation.NAMED_UPSERT);
+                    .containsExactly(Operation.UPSERT);
             assertThat(messagesOf(client, documents(Map.of("tokens", Collections.nCopies(100, 1)))))
                     .containsExactly(Operation.UPDATE);
         }
@@ -469,7 +469,7 @@ class UpdateScenario extends ClientFixture {
     }
 
     private static List<Operation> messagesOf(GrapeClient client, Update operation) {
-        return UpdateWrite.of(WORDS, List.of(operation), ONE_GROUP).split(new Splitter(client.router(), true)).stream()
+        return UpdateWrite.of(WORDS, List.of(operation), ONE_GROUP).split(new Splitter(client.router())).stream()
                 .map(part -> part.request().view().operation())
                 .toList();
     }
@@ -516,7 +516,7 @@ class UpdateScenario extends ClientFixture {
         }
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             return UpdateWrite.of(WORDS, operations, TABLE)
-                    .split(new Splitter(client.router(), false))
+                    .split(new Splitter(client.router()))
                     .size();
         }
     }

@@ -21,10 +21,6 @@ import io.grape.codecs.sbe.JoinReplyDecoder;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MoveShardDecoder;
-import io.grape.codecs.sbe.NamedDeleteDecoder;
-import io.grape.codecs.sbe.NamedGetDecoder;
-import io.grape.codecs.sbe.NamedSearchDecoder;
-import io.grape.codecs.sbe.NamedUpsertDecoder;
 import io.grape.codecs.sbe.PinReplyDecoder;
 import io.grape.codecs.sbe.PlacementQueryDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
@@ -108,45 +104,6 @@ public enum Operation {
             Merge.TOP_K,
             "search"),
 
-    /** The compact form of an {@link #UPDATE} that upserts; see {@link #plain}. */
-    NAMED_UPSERT(
-            NamedUpsertDecoder.TEMPLATE_ID,
-            WriteReplyDecoder.TEMPLATE_ID,
-            Kind.WRITE,
-            Role.WRITE,
-            Routing.BY_POINT,
-            Merge.SUM,
-            "upsert"),
-
-    /** The compact form of an {@link #UPDATE} that deletes by id. */
-    NAMED_DELETE(
-            NamedDeleteDecoder.TEMPLATE_ID,
-            WriteReplyDecoder.TEMPLATE_ID,
-            Kind.WRITE,
-            Role.WRITE,
-            Routing.BY_POINT,
-            Merge.SUM,
-            "delete"),
-
-    /** The compact form of a {@link #QUERY} that reads by id. */
-    NAMED_GET(
-            NamedGetDecoder.TEMPLATE_ID,
-            GetReplyDecoder.TEMPLATE_ID,
-            Kind.READ,
-            Role.READ,
-            Routing.BY_POINT,
-            Merge.REQUEST_ORDER,
-            "get"),
-
-    /** The compact form of a {@link #QUERY} for the nearest neighbours of one vector. */
-    NAMED_SEARCH(
-            NamedSearchDecoder.TEMPLATE_ID,
-            QueryReplyDecoder.TEMPLATE_ID,
-            Kind.READ,
-            Role.READ,
-            Routing.ALL_SHARDS,
-            Merge.CONCATENATE,
-            "search"),
 
     /** Runs the stages of a query, retrieval, scroll, count or facet. */
     QUERY(
@@ -370,7 +327,7 @@ public enum Operation {
     public enum Routing {
         /**
          * The owners of the listed points. The message's first repeating group has fixed-length entries that start
-         * with the id.
+         * with the id, and is followed by their shard key.
          */
         BY_POINT,
         /** Every group that owns shards. Together, the replies must cover each shard exactly once. */
@@ -491,21 +448,6 @@ public enum Operation {
         return FeatureVersion.BASELINE;
     }
 
-    /**
-     * Returns the operation whose message this one extends with more fields, or else this one. Both share the plain
-     * operation's decoder and handler.
-     */
-    @HotPath
-    public Operation plain() {
-        return switch (this) {
-            case NAMED_UPSERT -> UPSERT;
-            case NAMED_DELETE -> DELETE;
-            case EXPORT_PINNED_ROWS -> EXPORT_ROWS;
-            case NAMED_GET -> GET;
-            case NAMED_SEARCH -> SEARCH;
-            default -> this;
-        };
-    }
 
     /** Returns which groups receive the request. */
     public Routing routing() {

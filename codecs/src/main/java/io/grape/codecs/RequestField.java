@@ -31,6 +31,8 @@ public enum RequestField {
 
     /** The hash of a name or alias that the target collection must still have. */
     NAME_HASH("nameHash"),
+    /** Whether the client has checked the request against its cached schema. */
+    IS_CHECKED("isChecked"),
     /** The read's consistency level. */
     CONSISTENCY("consistency");
 

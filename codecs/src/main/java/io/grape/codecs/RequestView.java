@@ -1,5 +1,8 @@
 package io.grape.codecs;
 
+import io.grape.codecs.sbe.ExportRowsDecoder;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.DeleteDecoder;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.grape.codecs.sbe.Consistency;
@@ -17,7 +20,7 @@ import org.agrona.sbe.MessageDecoderFlyweight;
  * A flyweight that reads the {@linkplain RequestField common fields} of any request.
  *
  * <p>The frame must have passed {@link FrameValidator}. As in the generated decoders, an absent field reads as its
- * SBE null value. Only {@link #detach} allocates. Not thread-safe.
+ * SBE null value. Only {@link #detach} and {@link #shardKey} allocate. Not thread-safe.
  */
 public final class RequestView {
     /** The {@link #groupId} of a request that leaves the choice of group to the server. */
@@ -69,8 +72,9 @@ public final class RequestView {
     /** Points the operation's generated decoder at the start of this request and returns it. */
     @HotPath
     public <D extends MessageDecoderFlyweight> D decode(D decoder) {
+        // ExportPinnedRows starts with the fields of ExportRows.
         assert decoder.sbeTemplateId() == operation.templateId()
-                        || decoder.sbeTemplateId() == operation.plain().templateId()
+                        || (operation == Operation.EXPORT_PINNED_ROWS && decoder instanceof ExportRowsDecoder)
                 : "wrong decoder for " + operation;
         decoder.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH, blockLength, version);
         return decoder;
@@ -191,6 +195,17 @@ public final class RequestView {
         return has(RequestField.NAME_HASH) ? getLong(RequestField.NAME_HASH) : ANY_NAME;
     }
 
+    /**
+     * Returns whether the client has checked the request against its cached schema, and sends a new request if that or
+     * its shard table is stale. This holds for every {@code Query} and {@code Update}.
+     */
+    @HotPath
+    public boolean isChecked() {
+        return has(RequestField.IS_CHECKED)
+                ? buffer.getByte(offset + operation.offsetOf(RequestField.IS_CHECKED)) == BooleanType.TRUE.value()
+                : has(RequestField.NAME_HASH);
+    }
+
     /** Returns the read's consistency level. */
     @HotPath
     public Consistency consistency() {
@@ -216,6 +231,26 @@ public final class RequestView {
     @HotPath
     public long idLow(int point) {
         return buffer.getLong(pointOffset(point) + PointIdDecoder.lowEncodingOffset(), LITTLE_ENDIAN);
+    }
+
+    /** Returns the version that an upsert or delete expects a point to have. */
+    @HotPath
+    public long expectedVersion(int point) {
+        return buffer.getLong(pointOffset(point) + DeleteDecoder.PointsDecoder.expectedVersionEncodingOffset(), LITTLE_ENDIAN);
+    }
+
+    /** Returns whether the listed points belong to a shard key, which then determines their shard. */
+    @HotPath
+    public boolean hasShardKey() {
+        return buffer.getInt(pointOffset(pointCount()), LITTLE_ENDIAN) > 0;
+    }
+
+    /** Returns a copy of the encoded shard key of the listed points. */
+    public byte[] shardKey() {
+        int start = pointOffset(pointCount());
+        byte[] key = new byte[buffer.getInt(start, LITTLE_ENDIAN)];
+        buffer.getBytes(start + Integer.BYTES, key);
+        return key;
     }
 
     @HotPath

@@ -82,15 +82,13 @@ class OperationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "NAMED_.*")
-    void namedMessageOnlyAppendsFixedFieldsToItsPlainMessage(Operation operation) {
-        Message named = message(operation.templateId());
-        Message plain = message(operation.plain().templateId());
+    @EnumSource(names = {"UPSERT", "DELETE", "GET"})
+    void listedPointsHaveTheLayoutThatRequestViewReads(Operation operation) {
+        Message message = message(operation.templateId());
 
-        assertThat(layout(named)).startsWith(layout(plain) + "nameHash:int64 ");
-        assertThat(named.groups().stream().map(OperationTest::layout))
-                .isEqualTo(plain.groups().stream().map(OperationTest::layout).toList());
-        assertThat(named.data()).hasSameSizeAs(plain.data());
+        assertThat(message.groups()).hasSize(1);
+        assertThat(layout(message.groups().getFirst())).startsWith(operation.kind() == Kind.WRITE ? "id:pointId expectedVersion:int64" : "id:pointId");
+        assertThat(message.data().getFirst().name()).isEqualTo("shardKey");
     }
 
     private static String layout(Message block) {

@@ -61,6 +61,6 @@ class RequestViewTest {
         DeleteEncoder.PointsEncoder points = delete.pointsCount(2);
         points.next().id().high(10).low(11);
         points.next().id().high(12).low(13);
-        return delete.limit() - OFFSET;
+        return delete.putShardKey(new byte[0], 0, 0).limit() - OFFSET;
     }
 }

@@ -80,7 +80,9 @@ public class CodecBenchmark {
         while (points.hasNext()) {
             sum += points.next().id().low();
         }
-        return sum + upsert.vectorsLength();
+        upsert.skipShardKey();
+upsert.skipVectorName();
+return sum + upsert.vectorsLength();
     }
 
     private UnsafeBuffer copy(int length) {

@@ -1,5 +1,6 @@
 package io.grape.client.callback;
 
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.client.bulk.PointBatch;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -20,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  * message header and fixed block
  * points    id, version and payload length of each point
- * vectors   total length, then dimension x float32 for each point that exists
+ * vectors   total length, then dimension x float32 for each point that has a vector
  * payloads  total length, then the concatenated payloads
  * </pre>
  *
@@ -95,7 +96,7 @@ public final class PointCursor {
         pointOffset += pointLength;
         vectorOffset += vectorBytes;
         payloadOffset += payloadLength;
-        boolean hasVector = isPresent() && reply.dimension() > 0;
+        boolean hasVector = buffer.getByte(pointOffset + PointsDecoder.hasVectorEncodingOffset()) == BooleanType.TRUE.value();
         vectorBytes = hasVector ? reply.dimension() * Float.BYTES : 0;
         payloadLength = buffer.getInt(pointOffset + PAYLOAD_LENGTH_OFFSET, ORDER);
         if (vectorBytes > vectorsEnd - vectorOffset
@@ -152,7 +153,7 @@ public final class PointCursor {
      * Copies the current point's vector.
      *
      * @param target destination array with at least {@link #dimension} elements
-     * @return the number of elements copied; 0 if the point does not exist or vectors were not requested
+     * @return the number of elements copied; 0 if the point does not exist or has no default vector, or if vectors were not requested
      */
     @HotPath
     public int copyVector(float[] target) {

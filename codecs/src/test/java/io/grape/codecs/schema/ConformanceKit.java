@@ -108,7 +108,6 @@ public final class ConformanceKit {
                     .maxBatchPoints(1024)
                     .commitIndex(17)
                     .clusterId(7)
-                    .isShared(BooleanType.FALSE)
                     .groupId(0);
             SessionEventEncoder.MembersEncoder members = event.membersCount(3);
             for (int node = 1; node <= 3; node++) {
@@ -175,7 +174,7 @@ public final class ConformanceKit {
                     points.id().high(0).low(7);
                     points.next().payloadLength(0).expectedVersion(-1);
                     points.id().high(0x0123_4567_89AB_4CDEL).low(0x8EDC_BA98_7654_3210L);
-                    upsert.putVectors(floats(0.5f, -2, 0, 1), 0, 16);
+                    upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(floats(0.5f, -2, 0, 1), 0, 16);
                     upsert.putPayloads("p".getBytes(UTF_8), 0, 1);
                     return upsert.limit();
                 });
@@ -209,7 +208,7 @@ public final class ConformanceKit {
             DeleteEncoder.PointsEncoder points = delete.pointsCount(1);
             points.next().expectedVersion(DeleteEncoder.PointsEncoder.expectedVersionNullValue());
             points.id().high(0).low(7);
-            return delete.limit();
+            return delete.putShardKey(new byte[0], 0, 0).limit();
         });
     }
 
@@ -236,7 +235,7 @@ public final class ConformanceKit {
                     .index(10)
                     .dimension(2);
             GetReplyEncoder.PointsEncoder points = reply.pointsCount(1);
-            points.next().version(9).payloadLength(1);
+            points.next().version(9).payloadLength(1).hasVector(BooleanType.TRUE);
             points.id().high(0).low(7);
             reply.putVectors(floats(0.5f, -2), 0, 8);
             reply.putPayloads("p".getBytes(UTF_8), 0, 1);

@@ -17,11 +17,16 @@ public final class ReadCost {
     public static long of(Stage stage) {
         return switch (stage) {
             case Stage.Points points -> ofPoints(points);
-            case Stage.Count count -> 1 + StrictRules.conditions(count.filter());
-            case Stage.Facet facet -> 1 + StrictRules.conditions(facet.request().filter());
+            case Stage.Count count -> of(count.filter());
+            case Stage.Facet facet -> of(facet.request().filter());
             case Stage.Keys keys -> 0;
             case Stage.IndexedPoints indexedPoints -> 0;
         };
+    }
+
+    /** Returns the tokens for a count, a facet or a search of one dense vector. */
+    public static long of(Filter filter) {
+        return 1 + StrictRules.conditions(filter);
     }
 
     private static long ofPoints(Stage.Points stage) {

@@ -86,6 +86,11 @@ public final class StrictRules {
         checkExact(isExact);
     }
 
+    /** Checks that the filter of a search has the indexes that strict mode requires. */
+    public void checkIndexed(Filter filter) {
+        readIndexes.checkFilter(filter);
+    }
+
     /** Checks a grouped query. */
     public void checkGroups(GroupsRequest request) {
         long hits = (long) request.query().limit() * request.groupSize();

@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import io.grape.client.GrapeClient;
 import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.PointCursor;
 import io.grape.client.callback.SearchOptions;
@@ -22,8 +23,8 @@ public final class PlainMessages {
     private PlainMessages() {}
 
     /** Makes a client's collection API send only {@code Query} and {@code Update} messages. */
-    public static void disableCompactMessages(GrapeClient client) {
-        client.router().disableCompactMessages();
+    public static void disablePlainMessages(GrapeClient client) {
+        client.router().disablePlainMessages();
     }
 
     public static List<Hit> search(

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import io.grape.codecs.sbe.BooleanType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -236,7 +237,8 @@ class LargeRequestsSystemTest {
             RequestSlot slot = core.acquire(timeoutNs);
             var search = new SearchEncoder().wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder());
             search.collectionId(narrow.id()).k(1).consistency(io.grape.codecs.sbe.Consistency.LINEARIZABLE);
-            search.putVector(new byte[dimension * Float.BYTES], 0, dimension * Float.BYTES);
+            search.nameHash(0).isChecked(BooleanType.FALSE).withPayload(BooleanType.FALSE);
+search.putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(new byte[dimension * Float.BYTES], 0, dimension * Float.BYTES);
             core.submit(slot, search.limit(), false, RequestSlot.LEADER, 1, handler, timeoutNs);
             assertThat(outcome.join()).contains(dimension + " dimensions");
         }

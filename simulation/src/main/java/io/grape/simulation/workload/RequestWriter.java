@@ -1,5 +1,6 @@
 package io.grape.simulation.workload;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
@@ -57,6 +58,7 @@ final class RequestWriter {
     int upsert(MutableDirectBuffer buffer, int collectionId, long[] keys, long value, long expectedVersion) {
         byte[] payload = ("{\"v\":" + value + "}").getBytes(StandardCharsets.US_ASCII);
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, header);
+upsert.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
         upsert.tableEpoch(ShardTable.FIRST_EPOCH).collectionId(collectionId).dimension(DIMENSION);
         upsert.isBulk(BooleanType.FALSE);
         UpsertEncoder.PointsEncoder points = upsert.pointsCount(keys.length);
@@ -74,7 +76,7 @@ final class RequestWriter {
             scratch.putFloat(i * DIMENSION * Float.BYTES + Float.BYTES, (float) value, ByteOrder.LITTLE_ENDIAN);
             scratch.putBytes(vectorBytes + i * payload.length, payload);
         }
-        upsert.putVectors(scratch, 0, vectorBytes).putPayloads(scratch, vectorBytes, keys.length * payload.length);
+        upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(scratch, 0, vectorBytes).putPayloads(scratch, vectorBytes, keys.length * payload.length);
         return upsert.limit();
     }
 
@@ -86,16 +88,18 @@ final class RequestWriter {
 
     int delete(MutableDirectBuffer buffer, int collectionId, long[] keys, long expectedVersion) {
         DeleteEncoder delete = new DeleteEncoder().wrapAndApplyHeader(buffer, 0, header);
+delete.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
         delete.tableEpoch(ShardTable.FIRST_EPOCH).collectionId(collectionId);
         DeleteEncoder.PointsEncoder points = delete.pointsCount(keys.length);
         for (long key : keys) {
             points.next().expectedVersion(expectedVersion).id().high(0).low(key);
         }
-        return delete.limit();
+        return delete.putShardKey(new byte[0], 0, 0).limit();
     }
 
     int get(MutableDirectBuffer buffer, int collectionId, long[] keys, Consistency consistency, long minPosition) {
         GetEncoder get = new GetEncoder().wrapAndApplyHeader(buffer, 0, header);
+get.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE).withPayload(BooleanType.TRUE).isOnlyVector(BooleanType.FALSE).maxBytes(0);
         get.minPosition(minPosition)
                 .collectionId(collectionId)
                 .consistency(consistency)
@@ -104,16 +108,17 @@ final class RequestWriter {
         for (long key : keys) {
             points.next().id().high(0).low(key);
         }
-        return get.limit();
+        return get.putShardKey(new byte[0], 0, 0).vectorName("").limit();
     }
 
     int search(MutableDirectBuffer buffer, int collectionId, int k, Consistency consistency, long minPosition) {
         SearchEncoder search = new SearchEncoder().wrapAndApplyHeader(buffer, 0, header);
+search.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE).withPayload(BooleanType.FALSE);
         search.minPosition(minPosition).collectionId(collectionId).k(k).consistency(consistency);
         scratch.putFloat(0, 1, ByteOrder.LITTLE_ENDIAN);
         scratch.putFloat(Float.BYTES, 1, ByteOrder.LITTLE_ENDIAN);
         search.exact(BooleanType.FALSE).ef(0).scoreLimit(Float.NaN);
-        search.putVector(scratch, 0, DIMENSION * Float.BYTES);
+        search.putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(scratch, 0, DIMENSION * Float.BYTES);
         return search.limit();
     }
 }

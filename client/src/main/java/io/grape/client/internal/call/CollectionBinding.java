@@ -1,5 +1,6 @@
 package io.grape.client.internal.call;
 
+import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.internal.routing.RequestRouter;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionBinding {
 
     private static final long LAGGING_REPLICA_DELAY_NS = 2_000_000;
+private static final Set<ErrorCode> VECTOR_ERRORS = Set.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH);
     private static final Set<ErrorCode> SCHEMA_ERRORS = Set.of(
             ErrorCode.UNKNOWN_VECTOR,
             ErrorCode.DIMENSION_MISMATCH,
@@ -110,7 +112,7 @@ public final class CollectionBinding {
     }
 
     /**
-     * Starts a read. One that is a single compact message needs no thread, unless it has to be repeated.
+     * Starts a read. One that is a single plain message needs no thread, unless it has to be repeated.
      *
      * @param onlyStage the only stage that {@code read} sends, or null if that is not known
      */
@@ -125,7 +127,7 @@ public final class CollectionBinding {
         QueryCall call = new QueryCall(router, cached, nameHash, options, deadlineNs);
         var reply = onlyStage == null || options.heapListener() != null || call.isStrict()
                 ? null
-                : call.trySendCompact(onlyStage);
+                : call.trySendPlain(List.of(onlyStage));
         if (reply == null) {
             return threads.start(() -> read(router, options, read), router.timeoutNs());
         }
@@ -135,7 +137,7 @@ public final class CollectionBinding {
             if (failure == null) {
                 AsyncReads.complete(result, () -> read.apply(call.withResults(results)));
             } else if (failure instanceof GrapeException error
-                    && (mayHaveMoved(error) || CompactRead.needsQuery(error))) {
+                    && (mayHaveMoved(error) || PlainRead.isReplyTooLarge(error))) {
                 threads.resume(result, () -> read(router, options, read, deadlineNs), deadlineNs - System.nanoTime());
             } else {
                 result.completeExceptionally(failure);
@@ -216,7 +218,7 @@ public final class CollectionBinding {
 
     /**
      * Repeats an update only if the previous attempt left no trace: it was not sent, every group rejected the name
-     * (see {@link WriteCall}), or its collection was dropped.
+     * (see {@link WriteCall}) or a vector, or its collection was dropped.
      */
     private final class UpdateAttempts {
         final CompletableFuture<WriteResult> result = new CompletableFuture<>();
@@ -258,7 +260,9 @@ public final class CollectionBinding {
                     result.complete(value);
                 } else if (failure instanceof GrapeException error && mayHaveMoved(error)) {
                     restartInBackground(() -> retarget(used, error, deadlineNs));
-                } else {
+} else if (failure instanceof UpdateException error && VECTOR_ERRORS.contains(error.code()) && error.hadNoEffect()) {
+// The operations fit the cached schema, so that may be stale.
+restartInBackground(() -> withNewSchema(used, error)); } else {
                     result.completeExceptionally(failure);
                 }
             });

@@ -75,7 +75,7 @@ public final class KeyedWrites {
     }
 
     /** Returns an id that selects the shard of each listed point. An operation under a key always has at least one. */
-    static List<PointId> routingIds(Update operation) {
+    public static List<PointId> routingIds(Update operation) {
         List<PointId> ids = Updates.ids(operation);
         ShardKey key = Updates.onlyShardKey(operation);
         return key == null ? ids : Collections.nCopies(Math.max(1, ids.size()), new StoredIds(key).keyRecord());

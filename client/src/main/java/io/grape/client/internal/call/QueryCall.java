@@ -173,15 +173,13 @@ public final class QueryCall implements StageTransport {
         return results;
     }
 
-    /** Sends a stage as a compact message without waiting, or returns null if it needs a {@code Query}. */
-    @Nullable
-    CompletableFuture<Map<Position, List<StageResult>>> trySendCompact(Stage stage) {
-        CompactRead read =
-                stage instanceof Stage.Points points ? CompactRead.of(points, collection, router, options) : null;
-        return read == null ? null : call(read.request(), read.decoder());
+    /** Sends stages as a plain message without waiting, or returns null if they need a {@code Query}. */
+    @Nullable CompletableFuture<Map<Position, List<StageResult>>> trySendPlain(List<Stage> stages) {
+        PlainRead read = new MessageChoice(router, collection).plainRead(stages, options);
+        return read == null ? null : call(read.request().toShards(shardsOf(stages)), read.decoder());
     }
 
-    /** Makes the next {@link #send} return the results of {@link #trySendCompact} instead of blocking. */
+    /** Makes the next {@link #send} return the results of {@link #trySendPlain} instead of blocking. */
     QueryCall withResults(Map<Position, List<StageResult>> results) {
         receivedResults = results;
         return this;
@@ -189,12 +187,12 @@ public final class QueryCall implements StageTransport {
 
     private Map<Position, List<StageResult>> exchange(List<Stage> stages) {
         router.checkNotPollingThread();
-        var compact = stages.size() == 1 ? trySendCompact(stages.getFirst()) : null;
-        if (compact != null) {
+        var plain = trySendPlain(stages);
+        if (plain != null) {
             try {
-                return await(compact);
+                return await(plain);
             } catch (GrapeException rejection) {
-                if (!CompactRead.needsQuery(rejection)) {
+                if (!PlainRead.isReplyTooLarge(rejection)) {
                     throw rejection;
                 }
             }
@@ -204,11 +202,6 @@ public final class QueryCall implements StageTransport {
             return Map.of();
         }
         byte[] encoded = StageCodec.encode(stages);
-        if (encoded.length > largestRequestBytes) {
-            // One request is in flight at a time: here, in the session's buffer and in the node.
-            onAllocated(3L * (encoded.length - largestRequestBytes));
-            largestRequestBytes = encoded.length;
-        }
         Map<Position, List<StageResult>> results = new HashMap<>();
         await(call(router.request().query(collection, encoded).toShards(shards), ReplyDecoder::bodies))
                 .forEach((position, body) -> results.put(position, StageResultCodec.decode(body, stages.size())));
@@ -235,7 +228,13 @@ public final class QueryCall implements StageTransport {
 
     private <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {
         checkDeadline();
-        request.continuation(!lastPositions.isEmpty())
+int length = request.view().length();
+        if (length > largestRequestBytes) {
+            // One request is in flight at a time: here, in the session's buffer and in the node.
+            onAllocated(3L * (length - largestRequestBytes));
+            largestRequestBytes = length;
+        }
+request.continuation(!lastPositions.isEmpty())
                 .withNameHash(nameHash)
                 .readAt(options.consistency(), options.node());
         return router.withTimeout(deadlineNs - System.nanoTime()).call(request, decoder);

@@ -1,5 +1,6 @@
 package io.grape.client.internal.call;
 
+import io.grape.client.collection.UpdateException.Part;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.RequestRouter;
@@ -43,10 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record UpdateWrite(CollectionInfo collection, List<Update> operations, BitSet scope) implements Write {
     private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - Splitter.ENVELOPE_BYTES;
-    private static final int MAX_COMPACT_PAYLOAD_BYTES = MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
-
-    /** As many as a part of a divided write can hold, at two bytes each. */
-    private static final int MAX_COMPACT_PAYLOAD_VALUES = MAX_COMPACT_PAYLOAD_BYTES / 2;
 
     /** A part that is not encoded yet. */
     private static final class Draft {
@@ -210,49 +207,15 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
     private Part encode(int group, Draft draft, Splitter splitter) {
         RequestRouter router = splitter.router();
         UpdateWrite contents = new UpdateWrite(collection, List.copyOf(draft.operations), draft.shards);
-        boolean isSmall = draft.bytes <= MAX_COMPACT_PAYLOAD_BYTES || hasSimplePayloads(draft.operations.getFirst());
-        ClientRequest request = isSmall && splitter.allowsCompactMessages() ? contents.tryCompact(router) : null;
-        if (request == null || request.view().length() > router.maxEntryBytes()) {
+ClientRequest request = new MessageChoice(router, collection).plainWrite(draft.operations, draft.bytes);
+if (request == null) {
             request = contents.toUpdate(router, draft.bytes);
         }
         return new Part(request.toGroup(group), draft.shards, contents);
     }
 
-    /** The leader parses a compact message on its ingress thread, which large or intricate payloads occupy for too long. */
-    private static boolean hasSimplePayloads(Update operation) {
-        long values = 0;
-        for (Point point : Updates.points(operation)) {
-            values += Payloads.countValues(point.payload());
-            if (values > MAX_COMPACT_PAYLOAD_VALUES || Payloads.size(point.payload()) > MAX_COMPACT_PAYLOAD_BYTES) {
-                return false;
-            }
-        }
-        return true;
-    }
 
-    /** Returns the compact message with the same effect, or null if there is none. */
-    private @Nullable ClientRequest tryCompact(RequestRouter router) {
-        if (operations.size() > 1 || Updates.ids(operations.getFirst()).size() > router.maxWritePoints()) {
-            return null;
-        }
-        return switch (operations.getFirst()) {
-            case Update.Delete(Selector.Ids(List<PointId> ids)) ->
-                router.request().namedDelete(collection, ids);
-            case Update.Upsert upsert when isPlain(upsert) -> router.request().namedUpsert(collection, upsert.points());
-            default -> null;
-        };
-    }
 
-    /** A repeated id needs an {@code Update}, which stores only its last value. */
-    private boolean isPlain(Update.Upsert upsert) {
-        return upsert.mode() == Update.Mode.UPSERT
-                && upsert.condition().isAll()
-                && collection.dimension() > 0
-                && new HashSet<>(Updates.ids(upsert)).size() == upsert.points().size()
-                && upsert.points().stream()
-                        .map(Point::vectors)
-                        .allMatch(vectors -> vectors.size() == 1 && vectors.containsKey(Vector.DEFAULT_NAME));
-    }
 
     /**
      * Encodes all operations, which take at most {@code bytes}, as one {@code Update}.

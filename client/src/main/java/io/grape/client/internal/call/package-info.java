@@ -1,5 +1,5 @@
 /**
- * Implements the calls of {@link io.grape.client.CollectionClient}: resolves names, and chooses between the compact and
+ * Implements the calls of {@link io.grape.client.CollectionClient}: resolves names, and chooses between the plain and
  * the general messages. Not API. Start with {@link io.grape.client.internal.call.CollectionBinding}.
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package io.grape.client.internal.gather;
 
+import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardCoverage;
@@ -69,6 +70,17 @@ public abstract class CoveringGather extends Gather {
         }
         coveredCount += shardCount;
         coveredHash += shardsHash;
+    }
+
+    /** Records the position and the shards of the reply to a search, which must be at its start. */
+    final void addCoverage(SearchReplyDecoder reply) {
+        groupId = reply.groupId();
+        index = reply.index();
+        addCoverage(reply.shardCount(), reply.shardsHash());
+        reply.hits().forEach(SearchReplyDecoder.HitsDecoder::sbeSkip);
+        reply.indexes().forEach(SearchReplyDecoder.IndexesDecoder::sbeSkip);
+        int sealedOffset = reply.limit() + SearchReplyDecoder.sealedShardsHeaderLength();
+        addSealedShards(reply.buffer(), sealedOffset, reply.sealedShardsLength());
     }
 
     /** Returns whether two groups served the same sealed shard, so that the replies may contain a point twice. */

@@ -21,7 +21,7 @@ public abstract class Gather {
     int groupId;
 
     long index;
-    private final int replyTemplateId;
+    final int replyTemplateId;
     private final List<PartHandler> handlers = new ArrayList<>();
     private int parts;
     private int pendingParts;

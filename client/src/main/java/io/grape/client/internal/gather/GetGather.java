@@ -1,5 +1,7 @@
 package io.grape.client.internal.gather;
 
+import io.grape.codecs.sbe.GetReplyDecoder.PointsDecoder;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
@@ -87,7 +89,7 @@ public final class GetGather extends Gather {
         int vectors = 0;
         int payloads = 0;
         while (points.hasNext()) {
-            vectors += points.next().version() >= 0 ? part.vectorBytes : 0;
+            vectors += points.next().hasVector() == BooleanType.TRUE ? part.vectorBytes : 0;
             payloads += Objects.checkIndex(points.payloadLength(), buffer.capacity());
         }
         part.vectorOffset = reply.limit() - offset + GetReplyDecoder.vectorsHeaderLength();
@@ -115,9 +117,9 @@ public final class GetGather extends Gather {
             Part part = parts.get(partOfPoint.getInt(i));
             GetReplyDecoder.PointsDecoder point =
                     Objects.requireNonNull(part.points).next();
-            out.next().version(point.version()).payloadLength(point.payloadLength());
+            out.next().version(point.version()).payloadLength(point.payloadLength()).hasVector(point.hasVector());
             out.id().high(point.id().high()).low(point.id().low());
-            if (point.version() >= 0) {
+            if (point.hasVector() == BooleanType.TRUE) {
                 frame.putBytes(vectors, part.frame, part.vectorOffset, part.vectorBytes);
                 vectors += part.vectorBytes;
                 part.vectorOffset += part.vectorBytes;

@@ -1,5 +1,7 @@
 package io.grape.client.internal.gather;
 
+import io.grape.codecs.Operation;
+import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
@@ -11,7 +13,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the shard coverage of the replies to a query, and delivers their frames back to back. The bodies are not
+ * Checks the shard coverage of the replies to a query or search, and delivers their frames back to back. The bodies are not
  * decoded here, because that could stall the polling thread.
  */
 public final class QueryGather extends CoveringGather {
@@ -20,8 +22,8 @@ public final class QueryGather extends CoveringGather {
     private @Nullable BitSet shards;
 
     /** Creates a gather for {@code parts} replies to a request routed by {@code table}. */
-    public QueryGather(ReplyHandler target, ShardTable table, int parts, boolean isLinearizable) {
-        super(target, QueryReplyDecoder.TEMPLATE_ID);
+    public QueryGather(ReplyHandler target, Operation operation, ShardTable table, int parts, boolean isLinearizable) {
+        super(target, operation.replyTemplateId());
         expect(table, parts, isLinearizable);
     }
 
@@ -50,21 +52,31 @@ public final class QueryGather extends CoveringGather {
 
     @Override
     void merge(int part, DirectBuffer buffer, int offset) {
-        var reply = new QueryReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+int end = replyTemplateId == SearchReplyDecoder.TEMPLATE_ID ? addSearchReply(buffer, offset) : addQueryReply(buffer, offset);
+frames.putBytes(length, buffer, offset, end - offset);
+length += end - offset;
+}
+
+private int addSearchReply(DirectBuffer buffer, int offset) {
+var reply = new SearchReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+addCoverage(reply);
+return reply.sbeSkip().limit();
+}
+
+private int addQueryReply(DirectBuffer buffer, int offset) {
+var reply = new QueryReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         groupId = reply.groupId();
         index = reply.index();
         addCoverage(reply.shardCount(), reply.shardsHash());
         addSealedShards(
                 buffer, reply.limit() + QueryReplyDecoder.sealedShardsHeaderLength(), reply.sealedShardsLength());
-        int frameLength = reply.sbeSkip().limit() - offset;
-        frames.putBytes(length, buffer, offset, frameLength);
-        length += frameLength;
+return reply.sbeSkip().limit();
     }
 
     @Override
     void finish() {
         if (requireFullCoverage()) {
-            target.onReply(QueryReplyDecoder.TEMPLATE_ID, frames, 0, length);
+            target.onReply(replyTemplateId, frames, 0, length);
         }
     }
 }

@@ -56,18 +56,13 @@ public final class SearchGather extends CoveringGather {
 
     @Override
     void merge(int part, DirectBuffer buffer, int offset) {
-        reply.wrapAndApplyHeader(buffer, offset, header);
-        groupId = reply.groupId();
-        index = reply.index();
+addCoverage(reply.wrapAndApplyHeader(buffer, offset, header));
         scanned += reply.scanned();
         exact &= reply.exact() != BooleanType.FALSE;
         ef = Math.max(ef, reply.ef());
-        addCoverage(reply.shardCount(), reply.shardsHash());
-        for (SearchReplyDecoder.HitsDecoder hit : reply.hits()) {
+        for (SearchReplyDecoder.HitsDecoder hit : reply.sbeRewind().hits()) {
             best.add(hit.id(), hit.score(), hit.version());
         }
-        addSealedShards(
-                buffer, reply.limit() + SearchReplyDecoder.sealedShardsHeaderLength(), reply.sealedShardsLength());
     }
 
     @Override
@@ -92,10 +87,12 @@ public final class SearchGather extends CoveringGather {
         SearchReplyEncoder.HitsEncoder hits = merged.hitsCount(count);
         for (int i = 0; i < count; i++) {
             best.next();
-            hits.next().score(best.score()).version(best.version());
+            hits.next().score(best.score()).version(best.version()).payloadLength(0);
             hits.id().high(best.idHigh()).low(best.idLow());
         }
-        merged.putSealedShards(frame, 0, 0);
+        merged.indexesCount(0);
+merged.putSealedShards(frame, 0, 0).putPayloads(frame, 0, 0);
+merged.putMetric(frame, 0, 0).putStrategy(frame, 0, 0);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + merged.encodedLength();
         target.onReply(SearchReplyDecoder.TEMPLATE_ID, frame, 0, length);
     }

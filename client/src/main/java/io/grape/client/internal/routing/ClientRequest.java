@@ -1,5 +1,8 @@
 package io.grape.client.internal.routing;
 
+import io.grape.model.key.ShardKey;
+import io.grape.model.schema.VectorColumn;
+import static io.grape.client.internal.routing.PlainEncoder.flag;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.callback.SearchOptions;
@@ -30,10 +33,8 @@ import io.grape.codecs.sbe.JoinClusterEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.MoveShardEncoder;
-import io.grape.codecs.sbe.NamedDeleteEncoder;
-import io.grape.codecs.sbe.NamedGetEncoder;
-import io.grape.codecs.sbe.NamedSearchEncoder;
-import io.grape.codecs.sbe.NamedUpsertEncoder;
+import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.codecs.sbe.PinAction;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
@@ -88,16 +89,11 @@ public final class ClientRequest {
     /** The {@link #groupId} of a request that is routed by its descriptor. */
     static final int NO_GROUP = Integer.MIN_VALUE;
 
-    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final VarHandle FLOATS = MethodHandles.byteArrayViewVarHandle(float[].class, ORDER);
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
     private final RequestView view = new RequestView();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final UpsertEncoder upsert = new UpsertEncoder();
-    private final DeleteEncoder delete = new DeleteEncoder();
-    private final GetEncoder get = new GetEncoder();
-    private final SearchEncoder search = new SearchEncoder();
+private final PlainEncoder plain = new PlainEncoder(buffer);
 
     private boolean isBulk;
     private boolean isContinuation;
@@ -126,67 +122,48 @@ public final class ClientRequest {
     /** Encodes the points of a batch at the given positions, or all of them if that is null. */
     @HotPath
     public ClientRequest upsert(CollectionInfo collection, PointBatch batch, int @Nullable [] positions) {
-        int count = positions == null ? batch.size() : positions.length;
-        upsert.wrapAndApplyHeader(buffer, 0, header)
-                .dimension(batch.dimension())
-                .isBulk(flag(isBulk));
-        UpsertEncoder.PointsEncoder points = upsert.pointsCount(count);
-        int vectors = upsert.limit() + count * UpsertEncoder.PointsEncoder.sbeBlockLength();
-        int payloads = putDataLength(vectors, count * batch.dimension() * Float.BYTES);
-        int vectorOffset = vectors + Integer.BYTES;
-        int payloadBytes = 0;
-        for (int i = 0; i < count; i++) {
-            int point = positions == null ? i : positions[i];
-            points.next().id().high(batch.idHigh(point)).low(batch.id(point));
-            points.payloadLength(batch.payloadLength(point)).expectedVersion(batch.expectedVersion(point));
-            payloadBytes += batch.copyPayload(point, buffer, payloads + Integer.BYTES + payloadBytes);
-            vectorOffset += batch.copyVector(point, buffer, vectorOffset);
-        }
-        return finishEncoding(putDataLength(payloads, payloadBytes)).inCollection(collection);
+        return finishEncoding(plain.upsert(batch, positions, isBulk)).inCollection(collection);
     }
 
-    /** Encodes points whose only vector is the dense default vector. */
-    public ClientRequest namedUpsert(CollectionInfo collection, List<Point> points) {
-        var encoder = new NamedUpsertEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.dimension(collection.dimension()).isBulk(flag(isBulk));
-        NamedUpsertEncoder.PointsEncoder entries = encoder.pointsCount(points.size());
-        int vectors = encoder.limit() + points.size() * NamedUpsertEncoder.PointsEncoder.sbeBlockLength();
-        int payloads = putDataLength(vectors, points.size() * collection.dimension() * Float.BYTES);
-        int vectorOffset = vectors + Integer.BYTES;
-        int payloadBytes = 0;
-        for (Point point : points) {
-            byte[] payload = Updates.storedForm("point " + point.id(), point.payload());
-            entries.next().id().high(point.id().high()).low(point.id().low());
-            entries.payloadLength(payload.length).expectedVersion(PointBatch.ANY_VERSION);
-            buffer.putBytes(payloads + Integer.BYTES + payloadBytes, payload);
-            payloadBytes += payload.length;
-            var vector = (Vector.Dense) Objects.requireNonNull(point.vectors().get(Vector.DEFAULT_NAME));
-            vectorOffset = putFloats(vectorOffset, vector.values());
-        }
-        return finishEncoding(putDataLength(payloads, payloadBytes)).inCollection(collection);
+    /** Encodes points whose only vector is the given dense one. */
+    public ClientRequest upsert(CollectionInfo collection, @Nullable ShardKey key, VectorColumn vector, List<Point> points) {
+        return finishEncoding(plain.upsert(key, vector, points, isBulk)).inCollection(collection);
     }
 
     /** Encodes a delete, which is unconditional if {@code versions} is null. */
     @HotPath
     public ClientRequest delete(CollectionInfo collection, long[] ids, long @Nullable [] versions) {
-        DeleteEncoder.PointsEncoder points =
-                delete.wrapAndApplyHeader(buffer, 0, header).pointsCount(ids.length);
-        for (int i = 0; i < ids.length; i++) {
-            points.next().expectedVersion(versions == null ? PointBatch.ANY_VERSION : versions[i]);
-            points.id().high(0).low(ids[i]);
-        }
-        return finishEncoding(delete.limit()).inCollection(collection);
+        return finishEncoding(plain.delete(ids, versions)).inCollection(collection);
     }
 
-    public ClientRequest namedDelete(CollectionInfo collection, List<PointId> ids) {
-        var encoder = new NamedDeleteEncoder().wrapAndApplyHeader(buffer, 0, header);
-        NamedDeleteEncoder.PointsEncoder points = encoder.pointsCount(ids.size());
-        for (PointId id : ids) {
-            points.next().expectedVersion(PointBatch.ANY_VERSION);
-            points.id().high(id.high()).low(id.low());
-        }
-        return finishEncoding(encoder.limit()).inCollection(collection);
+    public ClientRequest delete(CollectionInfo collection, @Nullable ShardKey key, List<PointId> ids) {
+        return finishEncoding(plain.delete(key, ids)).inCollection(collection);
     }
+
+    /** Encodes a read of the default vectors and the payloads, or only of the versions. */
+    @HotPath
+    public ClientRequest get(CollectionInfo collection, long[] ids, boolean withValues) {
+        return finishEncoding(plain.get(ids, withValues)).inCollection(collection);
+    }
+
+    /** Encodes a read of what a query selects, which includes at most the given vector. */
+    public ClientRequest get(CollectionInfo collection, @Nullable ShardKey key, @Nullable VectorColumn vector, Set<PointId> ids, QueryRequest query) {
+        return finishEncoding(plain.get(key, vector, ids, query)).inCollection(collection);
+    }
+
+    @HotPath
+    public ClientRequest search(CollectionInfo collection, float[] query, int k, SearchOptions options) {
+        RequestValidator.checkDimension("query", query.length, collection);
+        return finishEncoding(plain.search(query, k, options)).inCollection(collection);
+    }
+
+    public ClientRequest search(CollectionInfo collection, @Nullable ShardKey key, float[] vector, byte[] filter, QueryRequest query) {
+        return finishEncoding(plain.search(key, vector, filter, query)).inCollection(collection);
+    }
+
+
+
+
 
     /** Encodes operations that take at most {@code maxBytes}. */
     public ClientRequest update(CollectionInfo collection, BitSet shards, List<Update> operations, int maxBytes) {
@@ -200,46 +177,12 @@ public final class ClientRequest {
         int body = encoder.putShards(bits, 0, bits.length).limit() + Integer.BYTES;
         buffer.checkLimit(body + maxBytes);
         int length = UpdateBatches.write(operations, buffer, body);
-        return finishEncoding(putDataLength(encoder.limit(), length)).inCollection(collection);
+        return finishEncoding(plain.putDataLength(encoder.limit(), length)).inCollection(collection);
     }
 
-    @HotPath
-    public ClientRequest get(CollectionInfo collection, long[] ids, boolean withVectors) {
-        get.wrapAndApplyHeader(buffer, 0, header).withVectors(flag(withVectors));
-        GetEncoder.PointsEncoder points = get.pointsCount(ids.length);
-        for (int i = 0; i < ids.length; i++) {
-            points.next().id().high(0).low(ids[i]);
-        }
-        return finishEncoding(get.limit()).inCollection(collection);
-    }
 
-    public ClientRequest namedGet(
-            CollectionInfo collection, Set<PointId> ids, boolean withPayload, boolean withVector) {
-        var encoder = new NamedGetEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.withPayload(flag(withPayload)).withVectors(flag(withVector));
-        NamedGetEncoder.PointsEncoder points = encoder.pointsCount(ids.size());
-        ids.forEach(id -> points.next().id().high(id.high()).low(id.low()));
-        return finishEncoding(encoder.limit()).inCollection(collection);
-    }
 
-    @HotPath
-    public ClientRequest search(CollectionInfo collection, float[] query, int k, SearchOptions options) {
 
-        search.wrapAndApplyHeader(buffer, 0, header)
-                .k(k)
-                .exact(flag(options.isExact()))
-                .ef(options.ef())
-                .scoreLimit(options.scoreLimit());
-        return finishEncoding(putQuery(search.limit(), query, collection)).inCollection(collection);
-    }
-
-    public ClientRequest namedSearch(
-            CollectionInfo collection, float[] query, QueryRequest options, boolean withPayload) {
-        var encoder = new NamedSearchEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.k(options.limit()).exact(flag(options.exact())).ef(options.exact() ? 0 : options.ef());
-        encoder.scoreLimit(Float.NaN).withPayload(flag(withPayload));
-        return finishEncoding(putQuery(encoder.limit(), query, collection)).inCollection(collection);
-    }
 
     public ClientRequest query(CollectionInfo collection, byte[] stages) {
         var encoder = new QueryEncoder().wrapAndApplyHeader(buffer, 0, header);
@@ -390,7 +333,7 @@ public final class ClientRequest {
         int selected = 1;
         int[] marks = new int[whole.view.pointCount()];
         Arrays.stream(positions).forEach(position -> marks[position] = selected);
-        return finishEncoding(whole.writePoints(buffer, selected, marks));
+        return finishEncoding(whole.plain.writePoints(whole.view, buffer, selected, marks));
     }
 
     /** Makes the groups check that the collection still has the name, if the message can carry it. */
@@ -488,60 +431,13 @@ public final class ClientRequest {
         RequestFields.putLong(buffer, RequestField.TABLE_EPOCH, tableEpoch);
         RequestFields.putLong(buffer, RequestField.MIN_POSITION, consistency.minPosition(group));
         if (owners != null) {
-            return writePoints(out, group, owners);
+            return plain.writePoints(view, out, group, owners);
         }
         out.putBytes(0, buffer, 0, view.length());
         return view.length();
     }
 
-    @HotPath
-    private int writePoints(MutableDirectBuffer out, int group, int[] owners) {
-        int groupHeader = MessageHeaderEncoder.ENCODED_LENGTH
-                + buffer.getChar(MessageHeaderEncoder.blockLengthEncodingOffset(), ORDER);
-        int entryLength = buffer.getChar(groupHeader + GroupSizeEncodingEncoder.blockLengthEncodingOffset(), ORDER);
-        int entries = groupHeader + GroupSizeEncodingEncoder.ENCODED_LENGTH;
-        out.putBytes(0, buffer, 0, entries);
-        int end = copyOwned(entries, out, entries, group, owners, entryLength);
-        int points = (end - entries) / entryLength;
-        out.putShort(groupHeader + GroupSizeEncodingEncoder.numInGroupEncodingOffset(), (short) points, ORDER);
 
-        int from = entries + view.pointCount() * entryLength;
-        if (operation() == Operation.UPSERT) {
-            int vectors = end + Integer.BYTES;
-            end = copyOwned(
-                    from + Integer.BYTES, out, vectors, group, owners, buffer.getInt(from, ORDER) / view.pointCount());
-            out.putInt(vectors - Integer.BYTES, end - vectors, ORDER);
-            from += 2 * Integer.BYTES + buffer.getInt(from, ORDER);
-
-            int payloads = end + Integer.BYTES;
-            int payloadLengths = entries + UpsertEncoder.PointsEncoder.payloadLengthEncodingOffset();
-            end = payloads;
-            for (int point = 0, count = view.pointCount(); point < count; point++) {
-                int length = buffer.getInt(payloadLengths + point * entryLength, ORDER);
-                if (owners[point] == group) {
-                    out.putBytes(end, buffer, from, length);
-                    end += length;
-                }
-                from += length;
-            }
-            out.putInt(payloads - Integer.BYTES, end - payloads, ORDER);
-        }
-        // Any remaining fields apply to all points.
-        out.putBytes(end, buffer, from, view.length() - from);
-        return end + view.length() - from;
-    }
-
-    /** Copies the group's share of consecutive values, one per point, and returns the end offset in {@code out}. */
-    @HotPath
-    private int copyOwned(int from, MutableDirectBuffer out, int to, int group, int[] owners, int valueLength) {
-        for (int point = 0, count = view.pointCount(); point < count; point++) {
-            if (owners[point] == group) {
-                out.putBytes(to, buffer, from + point * valueLength, valueLength);
-                to += valueLength;
-            }
-        }
-        return to;
-    }
 
     /** Completes the frame and resets the routing arguments. */
     @HotPath
@@ -561,34 +457,9 @@ public final class ClientRequest {
         return this;
     }
 
-    @HotPath
-    private int putQuery(int offset, float[] query, CollectionInfo info) {
-        RequestValidator.checkDimension("query", query.length, info);
-        putDataLength(offset, query.length * Float.BYTES);
-        return putFloats(offset + Integer.BYTES, query);
-    }
 
-    /** Writes the header of a variable-length field, and returns the offset after its data. */
-    @HotPath
-    private int putDataLength(int offset, int length) {
-        buffer.putInt(offset, length, ORDER);
-        return offset + Integer.BYTES + length;
-    }
 
-    @HotPath
-    private int putFloats(int offset, float[] values) {
-        int end = offset + values.length * Float.BYTES;
-        buffer.checkLimit(end);
-        byte[] bytes = buffer.byteArray();
-        for (int i = 0; i < values.length; i++) {
-            FLOATS.set(bytes, offset + i * Float.BYTES, values[i]);
-        }
-        return end;
-    }
 
-    private static BooleanType flag(boolean value) {
-        return value ? BooleanType.TRUE : BooleanType.FALSE;
-    }
 
     private static io.grape.codecs.sbe.Consistency encode(Consistency consistency) {
         return switch (consistency.kind()) {

@@ -42,7 +42,7 @@ public final class ReplyDecoder {
 
     /** Returns the decoder for the reply to a write. */
     static FutureReply.Decoder<WriteResult> forWrite(Operation operation) {
-        return switch (operation.plain()) {
+        return switch (operation) {
             case UPDATE -> ReplyDecoder::update;
             case UPSERT -> ReplyDecoder::upsert;
             default -> ReplyDecoder::write;

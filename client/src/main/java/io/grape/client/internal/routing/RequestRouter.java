@@ -53,7 +53,7 @@ public final class RequestRouter implements RequestResplitter {
     /** Prevents a deadlock between callers that each hold some slots and wait for more. */
     private final ReentrantLock multiSlotLock;
 
-    private volatile boolean allowsCompactMessages = true;
+    private volatile boolean allowsPlainMessages = true;
 
     /**
      * Creates a router.
@@ -86,7 +86,7 @@ public final class RequestRouter implements RequestResplitter {
         this.scatterPool = shared.scatterPool;
         this.multiSlotLock = shared.multiSlotLock;
         this.waitingReads = shared.waitingReads;
-        this.allowsCompactMessages = shared.allowsCompactMessages;
+        this.allowsPlainMessages = shared.allowsPlainMessages;
     }
 
     /** Returns a view of this router with another time limit. */
@@ -144,14 +144,14 @@ public final class RequestRouter implements RequestResplitter {
         return Math.min(MessageLimits.MAX_ENTRY_BYTES, core.maxMessageLength());
     }
 
-    /** Returns whether the collection API sends simple requests as compact messages. */
-    public boolean allowsCompactMessages() {
-        return allowsCompactMessages;
+    /** Returns whether the collection API sends simple requests as plain messages. */
+    public boolean allowsPlainMessages() {
+        return allowsPlainMessages;
     }
 
     /** Makes the collection API send only general messages, so that tests can compare the two forms. */
-    public void disableCompactMessages() {
-        allowsCompactMessages = false;
+    public void disablePlainMessages() {
+        allowsPlainMessages = false;
     }
 
     public void checkNotPollingThread() {

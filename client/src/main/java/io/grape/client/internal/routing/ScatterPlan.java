@@ -86,22 +86,22 @@ final class ScatterPlan {
     private void selectGroups(ClientRequest request, ShardTable table) {
         selected.clear();
         BitSet shards = request.readShards();
-        if (shards != null) {
-            shards.stream().map(table::groupOf).forEach(selected::set);
+        Operation.Routing routing = request.operation().routing();
+if (shards != null && routing == Operation.Routing.ALL_SHARDS) { shards.stream().map(table::groupOf).forEach(selected::set);
             // With a stale shard table, asking only the owners would skip the group that a position belongs to.
             request.consistency().positions().forEach(position -> selected.set(position.groupId()));
             selected.clear(RequestRouter.METADATA_GROUP);
             return;
         }
-        Operation.Routing routing = request.operation().routing();
-        switch (routing) {
+switch (routing) {
             case BY_POINT -> {
                 int points = request.view().pointCount();
                 if (owners.length < points) {
                     owners = new int[points];
                 }
                 for (int point = 0; point < points; point++) {
-                    owners[point] = SlotRouter.ownerOf(request.view(), point, table);
+                    // Under a shard key, the request names the one shard of all its points.
+owners[point] = shards == null ? SlotRouter.ownerOf(request.view(), point, table) : table.groupOf(shards.nextSetBit(0));
                     selected.set(owners[point]);
                 }
             }
@@ -121,7 +121,10 @@ final class ScatterPlan {
 
     private Gather gather(ClientRequest request, ShardTable table) {
         boolean isLinearizable = request.consistency().kind() == Consistency.Kind.LINEARIZABLE;
-        return switch (request.operation().merge()) {
+        Operation operation = request.operation();
+// The query coordinator merges its searches itself, with their payloads and plans.
+boolean isCoordinated = operation == Operation.SEARCH && request.view().isChecked();
+return switch (isCoordinated ? Operation.Merge.CONCATENATE : operation.merge()) {
             case SUM -> writes.reset(partCount);
             case SUM_PER_COLLECTION -> new CollectionsGather(target, partCount);
             case REQUEST_ORDER -> gets.reset(owners, request.view().pointCount(), groups, partCount);
@@ -129,7 +132,7 @@ final class ScatterPlan {
                 int k = request.view().decode(search).k();
                 yield searches.reset(table, partCount, k, isAscending(request), isLinearizable);
             }
-            case CONCATENATE -> new QueryGather(target, table, partCount, isLinearizable).within(request.readShards());
+            case CONCATENATE -> new QueryGather(target, operation, table, partCount, isLinearizable).within(request.readShards());
             case NONE -> throw new IllegalStateException(request.operation() + " has no merge rule");
         };
     }

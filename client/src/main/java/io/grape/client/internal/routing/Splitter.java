@@ -19,7 +19,6 @@ public final class Splitter {
 
     private final RequestRouter router;
     private final ShardTable table;
-    private final boolean allowsCompactMessages;
 
     /** Points or shards of one group. */
     public static final class Slice {
@@ -50,20 +49,15 @@ public final class Splitter {
         }
     }
 
-    public Splitter(RequestRouter router, boolean allowsCompactMessages) {
+    public Splitter(RequestRouter router) {
         this.router = router;
         this.table = router.table();
-        this.allowsCompactMessages = allowsCompactMessages;
     }
 
     public RequestRouter router() {
         return router;
     }
 
-    /** Returns whether operations may be encoded as anything but an {@code Update}. */
-    public boolean allowsCompactMessages() {
-        return allowsCompactMessages;
-    }
 
     /** Returns whether one data group owns every shard. */
     public boolean hasOneGroup() {

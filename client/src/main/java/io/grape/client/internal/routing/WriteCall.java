@@ -72,7 +72,7 @@ public final class WriteCall {
      * @throws GrapeException if the write is invalid, in which case nothing was sent
      */
     public CompletableFuture<WriteResult> start(Write write) {
-        startLanes(write.split(new Splitter(router, router.allowsCompactMessages())), core.nanoTime() + timeoutNs);
+        startLanes(write.split(new Splitter(router)), core.nanoTime() + timeoutNs);
         return future;
     }
 
@@ -208,18 +208,14 @@ public final class WriteCall {
                 endLane();
             } else if (router.mayReroute(code, true, deadlineNs)) {
                 // The session has requested a newer shard table and allowed some time for it to arrive.
-                splitAgain(router.allowsCompactMessages());
-            } else if (parts.element().request().operation() == Operation.NAMED_UPSERT
-                    && code == ErrorCode.UNKNOWN_VECTOR) {
-                // The vector was dropped. The rejection is in the log, and an Update gets the error to report.
-                splitAgain(false);
+splitAgain();
             } else {
                 fail(new GrapeException(code, message));
             }
         }
 
-        private void splitAgain(boolean allowsCompactMessages) {
-            Splitter splitter = new Splitter(router, allowsCompactMessages);
+        private void splitAgain() {
+            Splitter splitter = new Splitter(router);
             List<Write.Part> divided = new ArrayList<>();
             try {
                 parts.forEach(part -> divided.addAll(part.contents().split(splitter)));

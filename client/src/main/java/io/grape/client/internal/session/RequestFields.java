@@ -4,7 +4,7 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.NamedUpsertEncoder;
+import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.platform.HotPath;
@@ -42,8 +42,6 @@ public final class RequestFields {
         byte yes = (byte) BooleanType.TRUE.value();
         switch (templateId(request)) {
             case UpsertEncoder.TEMPLATE_ID -> request.putByte(body + UpsertEncoder.isBulkEncodingOffset(), yes);
-            case NamedUpsertEncoder.TEMPLATE_ID ->
-                request.putByte(body + NamedUpsertEncoder.isBulkEncodingOffset(), yes);
             case UpdateEncoder.TEMPLATE_ID -> request.putInt(body + UpdateEncoder.vectorPointsEncodingOffset(), 0);
             default -> {
                 // No other request waits for indexing.

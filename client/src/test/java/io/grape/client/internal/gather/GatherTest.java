@@ -91,7 +91,8 @@ class GatherTest {
         for (int i = 0; i < sealedShards.length; i++) {
             new UnsafeBuffer(sealed).putShort(2 * i, (short) sealedShards[i], ByteOrder.LITTLE_ENDIAN);
         }
-        reply.putSealedShards(sealed, 0, sealed.length);
+        reply.indexesCount(0);
+reply.putSealedShards(sealed, 0, sealed.length).putPayloads(new byte[0], 0, 0).metric("DOT").strategy("graph");
         byte[] frame = new byte[reply.limit()];
         buffer.getBytes(0, frame);
         return frame;
@@ -231,7 +232,7 @@ class GatherTest {
         SearchGather gather = new SearchGather(target).reset(TABLE, 2, 3, true, true);
         int template = SearchReplyDecoder.TEMPLATE_ID;
         byte[] frame = searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1}, new float[] {1});
-        deliver(gather, 0, template, Arrays.copyOf(frame, frame.length - 8));
+        deliver(gather, 0, template, Arrays.copyOf(frame, frame.length - 40));
         deliver(gather, 1, template, searchReply(2, ShardCoverage.of(TABLE, 2), new long[] {2}, new float[] {2}));
         assertThat(events).last().asString().startsWith("MALFORMED_MESSAGE cannot decode reply");
     }

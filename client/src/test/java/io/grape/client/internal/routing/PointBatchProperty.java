@@ -61,7 +61,9 @@ class PointBatchProperty {
             payloadLengths[i++] = point.payloadLength();
         }
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        assertThat(upsert.vectorsLength()).isEqualTo(points * dimension * Float.BYTES);
+        upsert.skipShardKey();
+upsert.skipVectorName();
+assertThat(upsert.vectorsLength()).isEqualTo(points * dimension * Float.BYTES);
         upsert.getVectors(bytes, 0, upsert.vectorsLength());
         for (int p = 0; p < points; p++) {
             assertThat(payloadLengths[p]).isEqualTo(payloads[p].length);

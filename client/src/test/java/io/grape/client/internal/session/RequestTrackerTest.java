@@ -8,8 +8,6 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.NamedUpsertDecoder;
-import io.grape.codecs.sbe.NamedUpsertEncoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
@@ -137,9 +135,9 @@ class RequestTrackerTest {
     void everyWriteOfVectorsCanBeExemptedFromIndexingBackpressure() {
         var buffer = new ExpandableArrayBuffer();
         var header = new MessageHeaderDecoder();
-        new NamedUpsertEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        new UpsertEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         RequestFields.exemptFromIndexingBackpressure(buffer);
-        assertThat(new NamedUpsertDecoder()
+        assertThat(new UpsertDecoder()
                         .wrapAndApplyHeader(buffer, 0, header)
                         .isBulk())
                 .isEqualTo(BooleanType.TRUE);

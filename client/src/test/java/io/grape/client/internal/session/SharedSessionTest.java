@@ -119,9 +119,6 @@ class SharedSessionTest {
         private void event(long correlationId, long sessionId, SessionStatus status, ErrorCode code) {
             byte[] frame = ReplyFrames.sessionEvent(
                     new ReplyFrames.Event(correlationId, sessionId, 1, 1, 1), status, code, Map.of(), "");
-            new SessionEventEncoder()
-                    .wrap(new UnsafeBuffer(frame), MessageHeaderEncoder.ENCODED_LENGTH)
-                    .isShared(BooleanType.TRUE);
             replies.add(frame);
         }
 

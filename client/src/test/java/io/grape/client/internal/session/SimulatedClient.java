@@ -110,7 +110,8 @@ final class SimulatedClient {
                 .id()
                 .high(0)
                 .low(id);
-        upsert.putVectors(new byte[] {1, 2, 3, 4}, 0, 4).putPayloads(new byte[0], 0, 0);
+        upsert.nameHash(0).isChecked(BooleanType.FALSE);
+upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(new byte[] {1, 2, 3, 4}, 0, 4).putPayloads(new byte[0], 0, 0);
         Outcome outcome = new Outcome();
         submit(slot, upsert.limit(), true, RequestSlot.LEADER, outcome, timeoutNs);
         return outcome;
@@ -126,7 +127,8 @@ final class SimulatedClient {
         SearchEncoder search = new SearchEncoder().wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder());
         search.minPosition(0).collectionId(1).k(1).consistency(io.grape.codecs.sbe.Consistency.LINEARIZABLE);
         search.exact(BooleanType.FALSE).ef(0).scoreLimit(Float.NaN);
-        search.putVector(new byte[] {1, 2, 3, 4}, 0, 4);
+        search.nameHash(0).isChecked(BooleanType.FALSE).withPayload(BooleanType.FALSE);
+search.putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(new byte[] {1, 2, 3, 4}, 0, 4);
         Outcome outcome = new Outcome();
         submit(slot, search.limit(), false, target, outcome, timeoutNs);
         return outcome;

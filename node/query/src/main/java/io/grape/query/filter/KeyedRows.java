@@ -53,6 +53,13 @@ public final class KeyedRows {
         return row != StoreView.NO_ROW && key(view, row, scratch).equals(ids.key());
     }
 
+    /** Throws {@link #unknownKey} unless the key {@link #exists}. */
+    public static void requireKey(StoreView view, StoredIds ids, Row scratch) {
+        if (!exists(view, ids, scratch)) {
+            throw unknownKey(ids.key());
+        }
+    }
+
     /** Returns the live row of a point of an existing key, or {@link StoreView#NO_ROW}. */
     public static int find(StoreView view, StoredIds ids, PointId id, Row scratch) {
         PointId stored = ids.of(id);

@@ -1,5 +1,8 @@
 package io.grape.query.index;
 
+import io.grape.model.stage.StagePlan;
+import java.util.Locale;
+import io.grape.vectors.query.Hits;
 import io.grape.model.filter.Filter;
 import io.grape.query.filter.CompiledFilter;
 import io.grape.vectors.query.RowFilter;
@@ -88,6 +91,17 @@ public final class RowSelection implements RowFilter {
     /** Returns the paths of the payload indexes that were used. */
     public List<String> indexes() {
         return indexes;
+    }
+
+    /** Returns the filter with which a dense search finds only these rows, or null if it needs none. */
+    public @Nullable RowFilter searchFilter() {
+        return all ? null : this;
+    }
+
+    /** Describes a dense search of these rows. Call it before the view's next search. */
+    public StagePlan planOf(Hits hits) {
+        String strategy = hits.strategy().name().toLowerCase(Locale.ROOT);
+        return new StagePlan(strategy, hits.isExact(), estimate(), indexes, hits.ef(), hits.scannedRows(), hits.visitedRows());
     }
 
     /** Returns a new superset of the matches without reading any row. It may include rows that are not live. */

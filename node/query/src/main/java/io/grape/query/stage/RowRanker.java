@@ -171,7 +171,7 @@ final class RowRanker {
                 .exact(request.exact() || !stage.prefetched().isEmpty())
                 .ef(request.ef() != 0 ? request.ef() : defaultEf(vectors.efFactor(), limit))
                 .share(context.share())
-                .filter(selection.isAll() ? null : selection)
+                .filter(selection.searchFilter())
                 .meter(context.meter());
     }
 
@@ -277,13 +277,6 @@ final class RowRanker {
         Hits hits = denseHits;
         return hits == null
                 ? new StagePlan(strategy, true, selection.estimate(), selection.indexes(), 0, scanned, 0)
-                : new StagePlan(
-                        strategy,
-                        hits.isExact(),
-                        selection.estimate(),
-                        selection.indexes(),
-                        hits.ef(),
-                        hits.scannedRows(),
-                        hits.visitedRows());
+                : selection.planOf(hits);
     }
 }

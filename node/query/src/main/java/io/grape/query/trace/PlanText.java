@@ -1,5 +1,7 @@
 package io.grape.query.trace;
 
+import io.grape.model.stage.StagePlan;
+import org.jspecify.annotations.Nullable;
 import io.grape.model.filter.Filter;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageResult;
@@ -38,6 +40,11 @@ public final class PlanText {
             text.add((stages.size() - MAX_STAGES) + " more");
         }
         return text.toString();
+    }
+
+    /** Describes a plain search in the same way, given its plan if it has finished. */
+    public static String ofSearch(int limit, Filter filter, @Nullable StagePlan plan) {
+        return printable("Nearest limit=" + limit + describe(List.of(filter)) + ": " + (plan == null ? "unfinished" : plan), MAX_STAGE_CHARS);
     }
 
     /** Describes a write by filter, given the indexes that it used and the number of rows that they left to test. */

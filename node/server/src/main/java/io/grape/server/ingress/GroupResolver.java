@@ -33,7 +33,7 @@ final class GroupResolver {
             return groupId;
         }
         return switch (request.operation().routing()) {
-            case BY_POINT -> ownerOfPoints(request);
+            case BY_POINT -> request.hasShardKey() ? soleDataGroup() : ownerOfPoints(request);
             case ALL_SHARDS, DATA_GROUP -> soleDataGroup();
             case METADATA, ANY_GROUP, ALL_GROUPS -> HostedGroups.METADATA;
         };

@@ -1,5 +1,8 @@
 package io.grape.server.ingress;
 
+import io.grape.codecs.Operation;
+import io.grape.store.ownership.ListedPoints;
+import io.grape.store.apply.VersionHistory;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
@@ -9,7 +12,6 @@ import io.grape.codecs.sbe.ExpirePointsDecoder;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.NamedUpsertDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -193,7 +195,7 @@ public final class LogChangeReader implements ChangeReader {
                         continue;
                     }
                     page.frames.setMemory(page.bytes + IDENTITY_OFFSET, IDENTITY_LENGTH, (byte) 0);
-                    putVersions(index);
+                    putVersions(index, length);
                 }
                 page.add(index, length, effects.migratedShards(index));
             }
@@ -233,29 +235,15 @@ public final class LogChangeReader implements ChangeReader {
     }
 
     /** If the frame just copied is an upsert, replaces each expected version with the version that was assigned. */
-    private void putVersions(long index) {
-        MessageHeaderDecoder header = page.frameHeader.wrap(page.frames, page.bytes);
-        if (header.templateId() != UpsertDecoder.TEMPLATE_ID && header.templateId() != NamedUpsertDecoder.TEMPLATE_ID) {
+    private void putVersions(long index, int length) {
+        if (!page.write.tryWrap(page.frames, page.bytes, length) || page.write.operation() != Operation.UPSERT) {
             return;
         }
-        UpsertDecoder upsert = new UpsertDecoder()
-                .wrap(
-                        page.frames,
-                        page.bytes + MessageHeaderDecoder.ENCODED_LENGTH,
-                        header.blockLength(),
-                        header.version());
-        for (UpsertDecoder.PointsDecoder point : upsert.points()) {
-            int start = upsert.limit() - point.actingBlockLength();
-            page.frames.putLong(
-                    start + UpsertDecoder.PointsDecoder.expectedVersionEncodingOffset(),
-                    group.data()
-                            .versions()
-                            .versionAt(
-                                    upsert.collectionId(),
-                                    point.id().high(),
-                                    point.id().low(),
-                                    index),
-                    ByteOrder.LITTLE_ENDIAN);
+        ListedPoints points = new ListedPoints().wrap(page.write);
+        VersionHistory versions = group.data().versions();
+        UpsertEncoder.PointsEncoder entries = new UpsertEncoder().wrap(page.frames, page.bytes + MessageHeaderEncoder.ENCODED_LENGTH).pointsCount(points.count());
+        for (int i = 0; i < points.count(); i++) {
+            entries.next().expectedVersion(versions.versionAt(page.write.collectionId(), points.idHigh(i), points.idLow(i), index));
         }
     }
 }

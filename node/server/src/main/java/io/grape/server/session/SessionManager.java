@@ -438,10 +438,7 @@ public final class SessionManager implements AutoCloseable {
                 .maxBatchPoints(limits.maxBatchPoints())
                 .commitIndex(isRejected ? 0 : status.commitIndex())
                 .groupId(group.groupId())
-                .clusterId(isRejected ? 0 : clusterId)
-                .featureVersion(
-                        isRejected ? FeatureVersion.UNKNOWN : group.state().featureVersion())
-                .isShared(session.callers() == null ? BooleanType.FALSE : BooleanType.TRUE);
+.clusterId(isRejected ? 0 : clusterId);
         SessionEventEncoder.MembersEncoder membersEncoder = event.membersCount(visibleMembers.size());
         for (MemberConfig member : visibleMembers) {
             membersEncoder.next().nodeId(member.nodeId()).ingressEndpoint(member.endpoint());

@@ -112,7 +112,7 @@ public final class StrictWrites {
     private ErrorCode checkPlain(RequestView request, Collection collection) {
         StrictLimits limits = Objects.requireNonNull(collection.strictLimits());
         try {
-            if (request.operation().plain() == Operation.UPSERT) {
+            if (request.operation() == Operation.UPSERT) {
                 limits.rules().checkUpsertSize(request.pointCount());
                 checkAllQuotas(collection, limits.rules().mode());
             }
@@ -129,7 +129,7 @@ public final class StrictWrites {
         } catch (GrapeException limited) {
             // Once a part of an update is applied, the others have no name hash. They must wait, or each repetition
             // of the update would spend the new tokens on that part again.
-            boolean isLaterPart = request.has(RequestField.NAME_HASH) && request.nameHash() == RequestView.ANY_NAME;
+            boolean isLaterPart = request.isChecked() && request.nameHash() == RequestView.ANY_NAME;
             if (isLaterPart && RateLimiter.retryAfterSeconds(limited).isPresent()) {
                 throw new GrapeException(
                         ErrorCode.BACK_PRESSURE,

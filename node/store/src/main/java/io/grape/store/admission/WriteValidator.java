@@ -1,5 +1,6 @@
 package io.grape.store.admission;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -36,8 +37,8 @@ public final class WriteValidator {
         if (request.length() > MessageLimits.MAX_ENTRY_BYTES) {
             return tooLarge(request);
         }
-        if (request.operation().routing() == Operation.Routing.BY_POINT && ShardHash.isByKey(request.collectionId())) {
-            return needsShardKey(request);
+        if (request.operation().routing() == Operation.Routing.BY_POINT && request.hasShardKey() != ShardHash.isByKey(request.collectionId())) {
+            return Rejections.shardingMismatch(request);
         }
         // There is no maximum count, because an atomic write may fill its entry.
         if (request.operation().routing() == Operation.Routing.BY_POINT && request.pointCount() == 0) {
@@ -47,19 +48,14 @@ public final class WriteValidator {
         if (request.sequence() < 1) {
             return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);
         }
-        ErrorCode code = state.handlers().validate(request, limits);
+        ErrorCode code;
+try { code = state.handlers().validate(request, limits); } catch (GrapeException invalid) { code = request.reject(invalid.code(), String.valueOf(invalid.getMessage())); }
         if (code == ErrorCode.OK) {
             state.pendingWrites().add(request.length());
         }
         return code;
     }
 
-    private static ErrorCode needsShardKey(RequestView request) {
-        return request.reject(
-                ErrorCode.BAD_REQUEST,
-                "Shard key not specified: the collection has custom sharding, and bulk and callback writes cannot name a"
-                        + " key; use client.on(collection).withShardKey(key)");
-    }
 
     private static ErrorCode tooLarge(RequestView request) {
         return request.reject(

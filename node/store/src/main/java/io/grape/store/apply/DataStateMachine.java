@@ -31,6 +31,7 @@ import org.agrona.DirectBuffer;
 public final class DataStateMachine extends StateMachine {
     private final OwnedShards shards;
     private final VersionHistory versions;
+private final PointWriter writer;
     private final AtomicLong expiryEntries = new AtomicLong();
     private final AtomicLong expiredPoints = new AtomicLong();
     private RequestTracer tracer = RequestTracer.untimed();
@@ -41,15 +42,12 @@ public final class DataStateMachine extends StateMachine {
             Map.of(
                     Operation.UPSERT,
                     UpsertHandler::new,
-                    Operation.NAMED_UPSERT,
-                    UpsertHandler::new,
+                    
                     Operation.UPDATE,
                     UpdateHandler::new,
                     Operation.IMPORT_ROWS,
                     ImportHandler::new,
                     Operation.DELETE,
-                    DeleteHandler::new,
-                    Operation.NAMED_DELETE,
                     DeleteHandler::new));
 
     /**
@@ -62,13 +60,20 @@ public final class DataStateMachine extends StateMachine {
         super(new ReplicaStores(factory, shards::tracksChanges), replies, limits);
         this.shards = shards;
         this.versions = new VersionHistory(shards);
-        shards.bind(new GroupRows(stores(), deduplicator()));
+        this.writer = new PointWriter(shards);
+shards.bind(new GroupRows(stores(), deduplicator()));
     }
 
     /** Sets the tracer to which updates report their cost. Call before the apply thread starts. */
     public void setTracer(RequestTracer nodeTracer, int groupId) {
         tracer = nodeTracer;
         tracedGroupId = groupId;
+    }
+
+    /** Returns the writer for the entry that is being applied. */
+    @HotPath
+    PointWriter beginWrite(Collection collection, long index) {
+        return writer.begin(collection, index);
     }
 
     RequestTrace beginTrace(RequestView request) {

@@ -18,14 +18,9 @@ final class DatatypeCheck {
 
     /** Returns {@code OK}, or rejects the request. Its vectors must be finite. */
     @HotPath
-    ErrorCode check(RequestView request, UpsertView upsert, Collection collection) {
-        VectorColumn column = collection.defaultVector();
-        int dimension = upsert.dimension();
-        // Apply rejects a request for another schema.
-        if (column == null
-                || column.spec().datatype() == Datatype.FLOAT32
-                || dimension != collection.dimension()
-                || !collection.matchesName(request.nameHash())) {
+ErrorCode check(RequestView request, UpsertView upsert, VectorColumn column) {
+int dimension = upsert.dimension();
+if (column.spec().datatype() == Datatype.FLOAT32) {
             return ErrorCode.OK;
         }
         if (vector.length < dimension) {

@@ -25,6 +25,7 @@ final class ExpiryTask implements EntryTask {
     private final ExpiryBatch batch;
     private final Collection collection;
     private final long index;
+private final PointWriter writer;
     private final DataStateMachine state;
     private final CompiledFilter isExpired;
     private final BitSet skipped = new BitSet();
@@ -36,6 +37,7 @@ final class ExpiryTask implements EntryTask {
         this.batch = batch;
         this.collection = collection;
         this.index = index;
+this.writer = state.beginWrite(collection, index);
         this.state = state;
         this.isExpired =
                 CompiledFilter.compiler(collection.schema()).apply(ExpiryBatch.expiredAt(field, batch.nowMs()));
@@ -58,7 +60,7 @@ final class ExpiryTask implements EntryTask {
             sliceCost += POINT_COST;
             ExpiryBatch.Expired point = batch.points().get(position);
             if (mayDelete(point)) {
-                delete(point.storedId());
+                writer.delete(point.storedId().high(), point.storedId().low());
             } else {
                 skipped.set(position);
             }
@@ -67,7 +69,7 @@ final class ExpiryTask implements EntryTask {
             return false;
         }
         if (skipped.cardinality() < count) {
-            collection.store().publish();
+            writer.publish();
             state.onExpired(index, count - skipped.cardinality(), skipped);
         }
         return true;
@@ -85,12 +87,4 @@ final class ExpiryTask implements EntryTask {
                 && (view.version(row) == point.version() || isExpired.test(view, row, cost -> sliceCost += cost));
     }
 
-    private void delete(PointId id) {
-        collection.store().delete(id.high(), id.low());
-        OwnedShards owned = state.shards();
-        owned.recordWrite(collection.id(), id.high(), id.low(), 0);
-        if (owned.tracksChanges()) {
-            owned.onPointChanged(collection.id(), id.high(), id.low(), index);
-        }
-    }
 }

@@ -74,7 +74,7 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
             return;
         }
         long sizeBefore = collection.store().size();
-        write(rows, collection, state.shards(), index);
+        write(rows, state.beginWrite(collection, index));
         outcome.finish(
                 decoder.rowCount(),
                 decoder.rowCount() - (int) (collection.store().size() - sizeBefore));
@@ -122,18 +122,12 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
         }
     }
 
-    private static void write(DirectBuffer rows, Collection collection, OwnedShards owned, long index) {
+    private static void write(DirectBuffer rows, PointWriter writer) {
         Row row = new Row();
-        List<PointId> tracked = new ArrayList<>();
         for (int offset = 0; row.decode(rows, offset, rows.capacity() - offset); offset += row.encodedLength()) {
             // The source's versions could exceed those that this group assigns later.
-            collection.store().put(row.version(owned.versionOf(collection.id(), row.idHigh(), row.idLow(), index)));
-            owned.recordWrite(collection.id(), row.idHigh(), row.idLow(), row.valueBytes());
-            if (owned.tracksChanges()) {
-                tracked.add(new PointId(row.idHigh(), row.idLow()));
-            }
+            writer.put(row.version(writer.versionOf(row.idHigh(), row.idLow())));
         }
-        collection.store().publish();
-        tracked.forEach(id -> owned.onPointChanged(collection.id(), id.high(), id.low(), index));
+        writer.publish();
     }
 }

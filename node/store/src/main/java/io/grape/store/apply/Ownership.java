@@ -1,5 +1,6 @@
 package io.grape.store.apply;
 
+import io.grape.store.ownership.ListedPoints;
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
@@ -17,21 +18,19 @@ final class Ownership {
 
     /** Like {@link #check}, but accepts a retry that must reach the log to learn the outcome of an earlier attempt. */
     @HotPath
-    static ErrorCode checkBeforeAppend(RequestView request, OwnedShards group) {
-        if (!group.throttled().isEmpty() && isThrottled(request, group)) {
+    static ErrorCode checkBeforeAppend(RequestView request, ListedPoints points, OwnedShards group) {
+        if (!group.throttled().isEmpty() && isThrottled(points, group)) {
             return BackPressure.MIGRATION.reject(request);
         }
-        ErrorCode code = request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
+        ErrorCode code = request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(points, group);
         // As for an Update, the client's next attempt has a new sequence number, so the log must record this outcome.
-        return code == ErrorCode.NOT_OWNER && request.has(RequestField.NAME_HASH) ? ErrorCode.OK : code;
+        return code == ErrorCode.NOT_OWNER && request.isChecked() ? ErrorCode.OK : code;
     }
 
     @HotPath
-    private static boolean isThrottled(RequestView request, OwnedShards group) {
-        int count = request.pointCount();
-        for (int i = 0; i < count; i++) {
-            if (group.throttled()
-                    .contains(group.shardOf(request.collectionId(), request.idHigh(i), request.idLow(i)))) {
+    private static boolean isThrottled(ListedPoints points, OwnedShards group) {
+        for (int i = 0, count = points.count(); i < count; i++) {
+            if (group.throttled().contains(points.shard(i, group))) {
                 return true;
             }
         }
@@ -42,11 +41,7 @@ final class Ownership {
      * Returns {@code OK}, or {@code NOT_OWNER} or {@code MIGRATING} for the first point that the group cannot write.
      */
     @HotPath
-    static ErrorCode check(RequestView request, OwnedShards group) {
-        int collectionId = request.collectionId();
-        int count = request.pointCount();
-        for (int i = 0; i < count; i++) {
-            ErrorCode code = group.checkOwnership(collectionId, request.idHigh(i), request.idLow(i));
+    static ErrorCode check(ListedPoints points, OwnedShards group) { for (int i = 0, count = points.count(); i < count; i++) { ErrorCode code = group.checkShard(points.shard(i, group));
             if (code != ErrorCode.OK) {
                 return code;
             }

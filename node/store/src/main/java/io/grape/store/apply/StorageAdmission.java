@@ -54,7 +54,7 @@ public final class StorageAdmission {
     /** Returns the error that an ordinary write to the collection would get on this node, or null. */
     public static @Nullable GrapeException probe(DataStateMachine state, Collection collection, NodeLimits limits) {
         long pointBytes = collection.dimension() > 0
-                ? plainPointBytes(collection)
+                ? plainPointBytes(collection.dimension())
                 : PointDraft.fixedRowBytes(collection.schema());
         long bytes =
                 Math.min(PROBE_BYTES, limits.inFlightBytes()) + state.shards().incomingBytes();
@@ -70,8 +70,8 @@ public final class StorageAdmission {
 
     /** Returns the size of a point without a payload in a plain upsert. */
     @HotPath
-    static long plainPointBytes(Collection collection) {
-        return UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) collection.dimension() * Float.BYTES;
+    static long plainPointBytes(int dimension) {
+        return UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) dimension * Float.BYTES;
     }
 
     @HotPath

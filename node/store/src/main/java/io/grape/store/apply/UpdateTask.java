@@ -56,7 +56,7 @@ final class UpdateTask implements EntryTask {
     private final BitSet shards;
     private final StorageAllowance allowance;
     private final Collection collection;
-    private final long index;
+    private final PointWriter writer;
     private final DataStateMachine state;
     private final WriteDeduplicator outcome;
     private final RequestTrace trace;
@@ -92,7 +92,7 @@ final class UpdateTask implements EntryTask {
         this.shards = shards;
         this.allowance = allowance;
         this.collection = collection;
-        this.index = index;
+        this.writer = state.beginWrite(collection, index);
         this.state = state;
         this.outcome = outcome;
         this.trace = trace;
@@ -190,7 +190,7 @@ final class UpdateTask implements EntryTask {
         } else if (phase == Phase.DRY_RUN) {
             finishDryRun();
         } else {
-            collection.store().publish();
+            writer.publish();
             state.stores().updatedBytes().addAndGet(requiredBytes);
             outcome.finish(new UpdateCounts(Math.clamp(changed, 0, Integer.MAX_VALUE), inserted, replaced));
             phase = Phase.DONE;
@@ -202,7 +202,7 @@ final class UpdateTask implements EntryTask {
     }
 
     private void start(PointId id, StoreView view, int row) {
-        long version = state.shards().versionOf(collection.id(), id.high(), id.low(), index);
+        long version = writer.versionOf(id.high(), id.low());
         draft = new PointDraft(id, collection.schema().sharding(), view, row, version, scratch);
         steps = batch.steps(draft);
     }
@@ -279,16 +279,10 @@ final class UpdateTask implements EntryTask {
             case NONE -> {
                 return 0;
             }
-            case DELETE -> collection.store().delete(id.high(), id.low());
-            case PAYLOAD -> collection.store().setPayload(point.toRow());
-            case ROW -> collection.store().put(point.toRow());
+            case DELETE -> writer.delete(id.high(), id.low());
+            case PAYLOAD -> writer.setPayload(point.toRow());
+            case ROW -> writer.put(point.toRow());
         }
-        int bytes = effect == PointDraft.Effect.DELETE ? 0 : scratch.encodedLength();
-        OwnedShards owned = state.shards();
-        owned.recordWrite(collection.id(), id.high(), id.low(), bytes);
-        if (owned.tracksChanges()) {
-            owned.onPointChanged(collection.id(), id.high(), id.low(), index);
-        }
-        return bytes;
+return effect == PointDraft.Effect.DELETE ? 0 : scratch.encodedLength();
     }
 }

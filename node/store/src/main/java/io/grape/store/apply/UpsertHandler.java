@@ -1,5 +1,9 @@
 package io.grape.store.apply;
 
+import io.grape.store.ownership.ListedPoints;
+import org.jspecify.annotations.Nullable;
+import io.grape.vectors.model.Column;
+import io.grape.store.catalog.DenseVector;
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
@@ -23,7 +27,7 @@ import org.agrona.DirectBuffer;
 
 /** Inserts or replaces a batch of points atomically. */
 final class UpsertHandler implements WriteHandler<DataStateMachine> {
-    private final ExpectedVersionChecker expected = new ExpectedVersionChecker();
+    private final ListedPoints points = new ListedPoints();
     private final UpsertView upsert = new UpsertView();
     private final Row row = new Row();
     private final VectorValidator vectorValidator = new VectorValidator();
@@ -37,25 +41,25 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }
-        // The schema may have changed since a named upsert was applied, and its retry must get the recorded outcome.
-        boolean isCheckedInApply = request.has(RequestField.NAME_HASH);
-        if (upsert.dimension() < 1 || (upsert.dimension() != collection.dimension() && !isCheckedInApply)) {
-            return Rejections.dimensionMismatch(request, upsert.dimension(), collection);
+DenseVector vector = findVector(collection);
+// The schema may have changed since a checked upsert was applied, and its retry must get the recorded outcome.
+if (upsert.dimension() < 1 || (vector == null && !request.isChecked())) {
+return Rejections.vectorMismatch(request, collection, upsert.vectorName(), upsert.dimension());
         }
         if (!upsert.isConsistent()) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
         ErrorCode code = StorageAdmission.check(
-                request, state, limits, collection, StorageAdmission.plainPointBytes(collection));
+                request, state, limits, collection, StorageAdmission.plainPointBytes(upsert.dimension()));
         if (code != ErrorCode.OK) {
             return code;
         }
         code = checkPoints(request, limits.node());
-        if (code == ErrorCode.OK) {
-            code = datatypes.check(request, upsert, collection);
+        // Apply rejects a request for another schema.
+if (code == ErrorCode.OK && vector != null && collection.matchesName(request.nameHash())) { code = datatypes.check(request, upsert, vector.definition());
         }
         if (code == ErrorCode.OK) {
-            code = Ownership.checkBeforeAppend(request, state.shards());
+            code = Ownership.checkBeforeAppend(request, points.wrap(request), state.shards());
         }
         // Back-pressure is checked last, because points that pass it are counted as written.
         return code == ErrorCode.OK && !upsert.isBulk() && collection.store().shouldThrottle(upsert.count())
@@ -66,38 +70,27 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
     @Override
     @HotPath
     public void apply(RequestView request, long index, DataStateMachine state, WriteDeduplicator outcome) {
-        upsert.wrap(request.buffer(), request.offset());
-        Collection collection = state.catalog().byId(request.collectionId());
+        Collection collection = PlainPreconditions.findTarget(request, points.wrap(request), state, outcome);
         if (collection == null) {
-            outcome.finishRejected(Rejections.unknownCollection(request));
             return;
         }
-        if (!collection.matchesName(request.nameHash())) {
-            outcome.finishRejected(ErrorCode.STALE_CATALOG);
-            return;
+        upsert.wrap(request.buffer(), request.offset());
+        DenseVector vector = findVector(collection);
+        if (vector == null) {
+            outcome.finishRejected(Rejections.vectorMismatch(request, collection, upsert.vectorName(), upsert.dimension()));
+        } else if (PlainPreconditions.checkPoints(request, points, collection, outcome)) {
+            long sizeBefore = collection.store().size();
+            writePoints(state.beginWrite(collection, index), vector.column());
+            int inserted = (int) (collection.store().size() - sizeBefore);
+            outcome.finish(upsert.count(), upsert.count() - inserted);
         }
-        if (collection.dimension() != upsert.dimension()) {
-            outcome.finishRejected(Rejections.dimensionMismatch(request, upsert.dimension(), collection));
-            return;
-        }
-        OwnedShards owned = state.shards();
-        ErrorCode ownership = Ownership.check(request, owned);
-        if (ownership != ErrorCode.OK) {
-            outcome.finishOwnershipError(ownership);
-            return;
-        }
-        int count = upsert.count();
-        for (int i = 0; i < count; i++) {
-            int bytes = upsert.dimension() * Float.BYTES + upsert.payloadLength(i);
-            owned.recordWrite(collection.id(), upsert.idHigh(i), upsert.idLow(i), bytes);
-        }
-        if (!expected.allMatch(collection, upsert)) {
-            outcome.finishVersionMismatch(expected.mismatchPosition(), expected.actualVersion());
-            return;
-        }
-        long sizeBefore = collection.store().size();
-        writePoints(collection, owned, index);
-        outcome.finish(count, count - (int) (collection.store().size() - sizeBefore));
+    }
+
+    /** Returns the vector with the name and the dimension of the upsert, or null. */
+    @HotPath
+    private @Nullable DenseVector findVector(Collection collection) {
+        DenseVector vector = collection.denseVector(upsert.vectorName());
+        return vector != null && vector.dimension() == upsert.dimension() ? vector : null;
     }
 
     @HotPath
@@ -122,26 +115,20 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
     }
 
     @HotPath
-    private void writePoints(Collection collection, OwnedShards owned, long index) {
+    private void writePoints(PointWriter writer, Column column) {
         DirectBuffer message = upsert.buffer();
-        CollectionStore store = collection.store();
         int payloadOffset = upsert.payloadsOffset();
-        int count = upsert.count();
-
-        for (int i = 0; i < count; i++) {
-            int payloadLength = upsert.payloadLength(i);
-            long version = owned.versionOf(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
-            store.put(row.reset(upsert.idHigh(i), upsert.idLow(i), version)
-                    .putDense(Objects.requireNonNull(collection.defaultColumn()), message, upsert.vectorOffset(i))
-                    .putPayload(message, payloadOffset, payloadLength));
-            payloadOffset += payloadLength;
-        }
-        store.publish();
-        if (owned.tracksChanges()) {
-            for (int i = 0; i < count; i++) {
-                owned.onPointChanged(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
+        for (int i = 0; i < upsert.count(); i++) {
+            long idHigh = points.idHigh(i);
+            long idLow = points.idLow(i);
+            row.reset(idHigh, idLow, writer.versionOf(idHigh, idLow)).putDense(column, message, upsert.vectorOffset(i));
+            if (points.key() != null) {
+                row.putOpaque(Column.KEYED_ID, points.keyedId(i).toBytes());
             }
+            writer.put(row.putPayload(message, payloadOffset, upsert.payloadLength(i)));
+            payloadOffset += upsert.payloadLength(i);
         }
+        writer.publish();
     }
 
     private ErrorCode checkPayload(RequestView request, int point, int offset) {

@@ -1,5 +1,8 @@
 package io.grape.store.catalog;
 
+import org.agrona.DirectBuffer;
+import io.grape.platform.HotPath;
+import io.grape.model.schema.VectorSpec;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.StrictMode;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Collection extends CollectionDescriptor {
     private final CollectionStore store;
     private final @Nullable Column defaultColumn;
-    private final @Nullable VectorColumn defaultVector;
+    private final DenseVector[] denseVectors;
     private final long[] nameHashes;
     private final @Nullable StrictLimits strictLimits;
 
@@ -29,7 +32,7 @@ public final class Collection extends CollectionDescriptor {
         this.strictLimits = strictLimits;
         this.store = store;
         VectorColumn vector = definition.schema().denseDefault();
-        this.defaultVector = vector;
+        this.denseVectors = definition.schema().columns().stream().filter(column -> column.spec().kind() == VectorSpec.Kind.DENSE).map(DenseVector::of).toArray(DenseVector[]::new);
         this.defaultColumn = vector == null ? null : StorageColumns.column(vector);
         this.nameHashes = LongStream.concat(
                         LongStream.of(0), definition.names().stream().mapToLong(Names::hash))
@@ -52,13 +55,19 @@ public final class Collection extends CollectionDescriptor {
     public CollectionStore store() {
         return store;
     }
-    /** Returns the column that plain requests use, or null if the default vector is absent or not dense. */
+    /** Returns the column of the default vector, or null if that is absent or not dense. */
     public @Nullable Column defaultColumn() {
         return defaultColumn;
     }
-    /** Returns the definition of the {@link #defaultColumn}, or null. */
-    public @Nullable VectorColumn defaultVector() {
-        return defaultVector;
+    /** Returns the dense vector with a name in UTF-8, or null. */
+    @HotPath
+    public @Nullable DenseVector denseVector(DirectBuffer name) {
+        for (DenseVector vector : denseVectors) {
+            if (vector.name().compareTo(name) == 0) {
+                return vector;
+            }
+        }
+        return null;
     }
     /** Returns the dimension of the {@link #defaultColumn}, or 0 if there is none. */
     public int dimension() {

@@ -43,15 +43,14 @@ final class ExportHandler implements ReadHandler {
     private final QueryContext context;
     private final ResponseSender replies;
     private final ResultReservation reservation;
-    private final StoreReaderCache<StoreView> views;
-    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
+    private final CollectionRead read;
     private final ExportRowsDecoder export = new ExportRowsDecoder();
 
     ExportHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.replies = replies;
         this.reservation = new ResultReservation(context.resultBudget());
-        this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
+        this.read = new CollectionRead(context);
     }
 
     @Override
@@ -60,25 +59,17 @@ final class ExportHandler implements ReadHandler {
         if (request.operation() == Operation.EXPORT_PINNED_ROWS) {
             return exportPinned(request, group, meter);
         }
-        // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
-        ownership.begin(group);
-        Collection collection = group.data().catalog().byId(request.collectionId());
-        if (collection == null) {
-            return context.missingCollectionError(request, group);
-        }
-        long index = group.appliedIndex().getAsLong();
-        StoreView view = views.get(group.groupId(), collection).begin();
-        try {
-            ErrorCode code = ownership.end();
+try {
+ErrorCode code = read.find(request, group);
+code = code == ErrorCode.OK ? read.begin() : code;
             if (code == ErrorCode.OK) {
                 PointId from = new PointId(export.from().high(), export.from().low());
-                RowCursor rows = ownership.visibleRows(collection, view, meter).ascendingIdsWithKeyRecords(from);
-                reply(group.groupId(), index, ownership.coverage(), view, rows, meter);
+                RowCursor rows = read.ownership().visibleRows(read.collection(), read.view(), meter).ascendingIdsWithKeyRecords(from);
+                reply(group.groupId(), read.index(), read.ownership().coverage(), read.view(), rows, meter);
             }
             return code;
         } finally {
-            meter.trace().addRowsRead(view.rowsRead());
-            view.end();
+            read.end(meter);
             reservation.release();
         }
     }

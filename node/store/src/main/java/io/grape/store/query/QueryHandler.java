@@ -34,57 +34,37 @@ final class QueryHandler implements ReadHandler {
     private final QueryContext context;
     private final ResponseSender replies;
     private final ResultReservation reservation;
-    private final StoreReaderCache<StoreView> views;
-    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
+    private final CollectionRead read;
     private final QueryDecoder query = new QueryDecoder();
 
     QueryHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.replies = replies;
         this.reservation = new ResultReservation(context.resultBudget());
-        this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
+        this.read = new CollectionRead(context);
     }
 
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         try {
-            return read(request, group, meter);
-        } finally {
+            return query(request, group, meter); } finally { read.end(meter);
             reservation.release();
         }
     }
 
-    private ErrorCode read(RequestView request, HostedGroup group, ReadMeter meter) {
+    private ErrorCode query(RequestView request, HostedGroup group, ReadMeter meter) {
         byte[] body = new byte[request.decode(query).bodyLength()];
         query.getBody(body, 0, body.length);
         List<Stage> stages = StageCodec.decode(body);
-        // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
-        ownership.begin(group);
-        Collection collection = group.data().catalog().byId(request.collectionId());
-        if (collection == null) {
-            return context.missingCollectionError(request, group);
-        }
-        if (!collection.matchesName(query.nameHash())) {
-            return ErrorCode.STALE_CATALOG;
-        }
-        StrictReads.admitStages(request, collection, meter, stages);
-        StageShards shards = new StageShards(stages, group.data().shards(), collection.id());
-        long index = group.appliedIndex().getAsLong();
-        StoreView view = views.get(group.groupId(), collection).begin();
-        List<StageResult> results;
-        try {
-            // Once the snapshot is pinned, a migration cannot change the result, however long the stages take.
-            ErrorCode code = ownership.end();
-            if (code != ErrorCode.OK) {
-                return code;
-            }
-            results = run(stages, shards, collection, view, meter);
-        } finally {
-            meter.trace().addRowsRead(view.rowsRead());
-            view.end();
-        }
-        shards.recordLoad();
-        return send(request, group.groupId(), index, shards.coverage(ownership.coverage()), results);
+ErrorCode code = read.find(request, group);
+if (code != ErrorCode.OK) { return code; }
+StrictReads.admitStages(request, read.collection(), meter, stages);
+StageShards shards = new StageShards(stages, group.data().shards(), request.collectionId());
+code = read.begin();
+if (code != ErrorCode.OK) { return code; }
+List<StageResult> results = run(stages, shards, meter);
+shards.recordLoad();
+return send(request, shards.coverage(read.ownership().coverage()), results);
     }
 
     @Override
@@ -93,14 +73,14 @@ final class QueryHandler implements ReadHandler {
     }
 
     private List<StageResult> run(
-            List<Stage> stages, StageShards shards, Collection collection, StoreView view, ReadMeter meter) {
-        boolean ownsAllShards = ownership.coverage().count()
+            List<Stage> stages, StageShards shards, ReadMeter meter) {
+        boolean ownsAllShards = read.ownership().coverage().count()
                 == context.groups().router().table().shardCount();
-        var schema = collection.schema();
+        var schema = read.collection().schema();
         try (PayloadSearcher searcher =
-                collection.store().payloadIndex().searcher(view, schema, ownership.hidden(collection), meter)) {
+                read.searcher(meter)) {
             StageExecutor executor = new StageExecutor(
-                    new StageContext(view, schema, searcher, meter, ownsAllShards, ownership.share(schema)),
+                    new StageContext(read.view(), schema, searcher, meter, ownsAllShards, read.ownership().share(schema)),
                     context.limits().maxK(),
                     context.maxReplyLength(),
                     reservation::growTo);
@@ -122,20 +102,20 @@ final class QueryHandler implements ReadHandler {
     }
 
     private ErrorCode send(
-            RequestView request, int groupId, long index, ShardCoverage coverage, List<StageResult> results) {
+            RequestView request, ShardCoverage coverage, List<StageResult> results) {
         // The coordinator can remove duplicate hits and keys of a shard that two groups serve, but not duplicate
         // counts.
         DirectBuffer sealed = results.stream()
                         .allMatch(result -> result instanceof StageResult.Points || result instanceof StageResult.Keys)
-                ? ownership.sealedShards()
+                ? read.ownership().sealedShards()
                 : ReadableShards.NONE.sealed();
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer(1024);
         QueryReplyEncoder reply = new QueryReplyEncoder()
                 .wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
                 .sessionId(request.sessionId())
                 .correlationId(request.correlationId())
-                .groupId(groupId)
-                .index(index)
+                .groupId(read.groupId())
+                .index(read.index())
                 .shardCount(coverage.count())
                 .shardsHash(coverage.hash())
                 .putSealedShards(sealed, 0, sealed.capacity());

@@ -11,13 +11,9 @@ final class ReadHandlers {
     /** Creates the handlers for one query thread. */
     static HandlerRegistry<ReadHandler> create(QueryContext context, ResponseSender replies) {
         ExportHandler export = new ExportHandler(context, replies);
-        GetHandler get = new GetHandler(context, replies);
-        SearchHandler search = new SearchHandler(context, replies);
         return HandlerRegistry.<ReadHandler>builder(Operation.Kind.READ)
-                .add(Operation.GET, get)
-                .add(Operation.NAMED_GET, get)
-                .add(Operation.SEARCH, search)
-                .add(Operation.NAMED_SEARCH, search)
+.add(Operation.GET, new GetHandler(context, replies))
+.add(Operation.SEARCH, new SearchHandler(context, replies))
                 .add(Operation.QUERY, new QueryHandler(context, replies))
                 .add(Operation.EXPORT_ROWS, export)
                 .add(Operation.EXPORT_PINNED_ROWS, export)

@@ -1,5 +1,26 @@
 package io.grape.store.query;
 
+import io.grape.model.log.SearchFilters;
+import io.grape.model.key.ShardKey;
+import java.util.List;
+import io.grape.model.stage.StagePlan;
+import io.grape.model.json.FilterCodec;
+import io.grape.model.key.StoredIds;
+import java.util.stream.IntStream;
+import io.grape.vectors.query.SearchParameters;
+import io.grape.query.index.PayloadSearcher;
+import io.grape.query.trace.PlanText;
+import org.jspecify.annotations.Nullable;
+import org.agrona.concurrent.UnsafeBuffer;
+import io.grape.model.filter.Filter;
+import io.grape.shards.ShardHash;
+import io.grape.model.json.Trees;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.vectors.model.Column;
+import io.grape.query.index.RowSelection;
+import io.grape.query.filter.KeyedRows;
+import io.grape.vectors.model.Row;
+import io.grape.store.catalog.DenseVector;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
@@ -23,80 +44,34 @@ import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
-/** Finds the nearest neighbours of one vector. Allocates only on the first search of a collection, or if shards are hidden. */
+/**
+ * Finds the nearest neighbours of one dense vector. Without a filter or shard key, it allocates only on the first search
+ * of a collection, or if shards are hidden.
+ */
 final class SearchHandler implements ReadHandler {
-
     private final QueryContext context;
-    private final ResponseSender replies;
-    private final StoreReaderCache<StoreView> views;
-    private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
+    private final CollectionRead read;
+    private final SearchReplyWriter reply;
     private final VectorValidator vectorValidator = new VectorValidator();
-    private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final SearchDecoder search = new SearchDecoder();
     private final SearchParametersReader options = new SearchParametersReader();
-    private final SearchReplyEncoder hits = new SearchReplyEncoder();
-    private final SearchHitsWriter namedReply = new SearchHitsWriter();
-    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
+    private final DirectBuffer vectorName = new UnsafeBuffer(0, 0);
+private final DirectBuffer encodedFilter = new UnsafeBuffer(0, 0);
 
     SearchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
-        this.replies = replies;
+        this.read = new CollectionRead(context);
+        this.reply = new SearchReplyWriter(context, replies, read);
     }
 
     @Override
     @HotPath
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
-        request.decode(search);
-        DirectBuffer message = request.buffer();
-        // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
-        ownership.begin(group);
-        Collection collection = group.data().catalog().byId(search.collectionId());
-        int vectorLength = search.vectorLength();
-        int vectorOffset = search.limit() + SearchDecoder.vectorHeaderLength();
-        ErrorCode code = collection == null
-                ? context.missingCollectionError(request, group)
-                : validate(request, collection, vectorOffset, vectorLength);
-        if (code == ErrorCode.OK && collection != null) {
-            code = options.read(
-                    request, collection.schema().defaultEf(), search.ef(), search.exact(), search.scoreLimit());
-        }
-        if (code != ErrorCode.OK || collection == null) {
-            return code;
-        }
-        StrictReads.admitSearches(request, collection, meter, 1, search.k(), search.ef(), search.exact());
-        long index = group.appliedIndex().getAsLong();
-        StoreView view = views.get(group.groupId(), collection).begin();
         try {
-            // Once the snapshot is pinned, a migration cannot change the result, however long the search takes.
-            code = ownership.end();
-            if (code != ErrorCode.OK) {
-                return code;
-            }
-            options.parameters().share(ownership.share(collection.schema()));
-            RowFilter visible = ownership.searchFilter(collection, view, meter);
-            Hits results = view.search(
-                    Objects.requireNonNull(collection.defaultColumn()),
-                    message,
-                    vectorOffset,
-                    search.k(),
-                    options.parameters().meter(meter).filter(visible));
-            meter.trace().setSearchPlan(results);
-            ownership.recordSearches(1);
-            if (request.operation() == Operation.SEARCH) {
-                send(group.groupId(), index, view, results);
-                return ErrorCode.OK;
-            }
-            namedReply.begin(reply, request, group.groupId(), index, ownership);
-            long points = visible == null ? view.size() : visible.estimate();
-            code = namedReply.putHits(request, collection, view, points, results, meter);
-            if (code == ErrorCode.OK) {
-                replies.send(search.sessionId(), reply, namedReply.length());
-            }
-            return code;
+            ErrorCode code = read.find(request, group);
+            return code == ErrorCode.OK ? search(request, group, meter) : code;
         } finally {
-            meter.trace().addRowsRead(view.rowsRead());
-            view.end();
+            read.end(meter);
         }
     }
 
@@ -106,49 +81,111 @@ final class SearchHandler implements ReadHandler {
     }
 
     @HotPath
-    private ErrorCode validate(RequestView request, Collection collection, int vectorOffset, int vectorLength) {
-        if (!collection.matchesName(request.nameHash())) {
-            return ErrorCode.STALE_CATALOG;
+    private ErrorCode search(RequestView request, HostedGroup group, ReadMeter meter) {
+        request.decode(search);
+        StoredIds key = readKey();
+        search.wrapVectorName(vectorName);
+        search.wrapFilter(encodedFilter);
+Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(encodedFilter);
+        if ((key != null) != ShardHash.isByKey(request.collectionId())) {
+            return Rejections.shardingMismatch(request);
         }
-        if (collection.schema().sharding() == Sharding.BY_KEY) {
-            return Rejections.needsKeyedRead(request, collection);
+        Collection collection = read.collection();
+        DenseVector vector = collection.denseVector(vectorName);
+        if (vector == null || search.vectorLength() != vector.dimension() * Float.BYTES) {
+            return Rejections.vectorMismatch(request, collection, vectorName, search.vectorLength() / Float.BYTES);
         }
+        ErrorCode code = validate(request, vector.dimension());
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        StrictReads.admitSearch(request, collection, meter, search, filter);
+        if (key != null) {
+            return searchKey(request, vector.column(), key, filter, group.data().shards(), meter);
+        }
+        code = read.begin();
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        read.ownership().recordSearches(1);
+        reply.begin(search, vector.column(), read.ownership().coverage());
+        return filter == null ? searchAll(request, vector.column(), meter) : searchMatches(request, vector.column(), null, filter, meter);
+    }
+
+    private @Nullable StoredIds readKey() {
+        if (search.shardKeyLength() == 0) {
+            search.skipShardKey();
+            return null;
+        }
+        byte[] encoded = new byte[search.shardKeyLength()];
+        search.getShardKey(encoded, 0, encoded.length);
+        return new StoredIds(ShardKey.fromBytes(encoded, 0, encoded.length));
+    }
+
+
+    @HotPath
+    private ErrorCode validate(RequestView request, int dimension) {
         int maxK = context.limits().maxK();
         if (search.k() < 1 || search.k() > maxK) {
             return Rejections.invalidK(request, search.k(), maxK);
         }
-        if (collection.dimension() == 0 || vectorLength != collection.dimension() * Float.BYTES) {
-            return Rejections.dimensionMismatch(request, vectorLength / Float.BYTES, collection);
+        if (!vectorValidator.isValid(request.buffer(), vectorOffset(), dimension)) {
+            return Rejections.invalidVector(request, "the query", vectorOffset(), dimension);
         }
-        boolean isValid = vectorValidator.isValid(request.buffer(), vectorOffset, collection.dimension());
-        return isValid
-                ? ErrorCode.OK
-                : Rejections.invalidVector(request, "the query", vectorOffset, collection.dimension());
+        int defaultEf = read.collection().schema().defaultEf();
+        return options.read(request, defaultEf, search.ef(), search.exact(), search.scoreLimit());
     }
 
     @HotPath
-    private void send(int groupId, long index, StoreView view, Hits results) {
-        int count = results.count();
-        ShardCoverage coverage = ownership.coverage();
-        DirectBuffer sealed = ownership.sealedShards();
-        SearchReplyEncoder.HitsEncoder entries = hits.wrapAndApplyHeader(reply, 0, replyHeader)
-                .sessionId(search.sessionId())
-                .correlationId(search.correlationId())
-                .groupId(groupId)
-                .index(index)
-                .tableEpoch(context.groups().router().table().epoch())
-                .shardCount(coverage.count())
-                .shardsHash(coverage.hash())
-                .scanned(results.scannedRows())
-                .exact(results.isExact() ? BooleanType.TRUE : BooleanType.FALSE)
-                .ef(results.ef())
-                .hitsCount(count);
-        for (int i = 0; i < count; i++) {
-            SearchReplyEncoder.HitsEncoder hit = entries.next();
-            hit.id().high(view.idHigh(results.row(i))).low(view.idLow(results.row(i)));
-            hit.score(results.score(i)).version(view.version(results.row(i)));
+    private ErrorCode searchAll(RequestView request, Column column, ReadMeter meter) {
+        RowFilter visible = read.ownership().searchFilter(read.collection(), read.view(), meter);
+        Hits hits = nearest(column, visible, meter);
+        meter.trace().setSearchPlan(hits);
+        return reply.send(request, hits, visible == null ? read.view().size() : visible.estimate(), List.of(), meter);
+    }
+
+    /** A group that does not own the key replies that it covers no shard, as it does to a {@code Query}. */
+    private ErrorCode searchKey(RequestView request, Column column, StoredIds key, @Nullable Filter filter, OwnedShards shards, ReadMeter meter) {
+        int shard = shards.shardOf(request.collectionId(), key.keyRecord().high(), key.keyRecord().low());
+        boolean isOwned = shards.owns(shard);
+        ErrorCode code = read.begin();
+        if (code != ErrorCode.OK) {
+            return code;
         }
-        hits.putSealedShards(sealed, 0, sealed.capacity());
-        replies.send(search.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + hits.encodedLength());
+        if (isOwned) {
+            KeyedRows.requireKey(read.view(), key, new Row());
+            shards.counters().recordKeyedSearch(shard);
+        }
+        reply.begin(search, column, ShardCoverage.of(isOwned ? IntStream.of(shard) : IntStream.empty()));
+        List<StoredIds> ownedKeys = isOwned ? List.of(key) : List.of();
+        return searchMatches(request, column, ownedKeys, Objects.requireNonNullElse(filter, Filter.all()), meter);
+    }
+
+    private ErrorCode searchMatches(RequestView request, Column column, @Nullable List<StoredIds> keys, Filter filter, ReadMeter meter) {
+        int k = search.k();
+        meter.trace().setPlan(() -> PlanText.ofSearch(k, filter, null));
+        try (PayloadSearcher searcher = read.searcher(meter)) {
+            RowSelection matches = (keys == null ? searcher : searcher.withinKeys(keys)).select(filter);
+            Hits hits = nearest(column, matches.searchFilter(), meter);
+            StagePlan plan = matches.planOf(hits);
+            meter.trace().setPlan(() -> PlanText.ofSearch(k, filter, plan));
+            return reply.send(request, hits, plan.estimatedMatches(), plan.indexes(), meter);
+        } finally {
+            // The reusable parameters would otherwise retain the filter's bitmaps.
+            options.parameters().reset();
+        }
+    }
+
+    @HotPath
+    private Hits nearest(Column column, @Nullable RowFilter rows, ReadMeter meter) {
+        double share = read.ownership().share(read.collection().schema());
+        SearchParameters parameters = options.parameters().share(share).meter(meter).filter(rows);
+        return read.view().search(column, search.buffer(), vectorOffset(), search.k(), parameters);
+    }
+
+    /** The decoder stays in front of the query vector, which is its last field. */
+    @HotPath
+    private int vectorOffset() {
+        return search.limit() + SearchDecoder.vectorHeaderLength();
     }
 }

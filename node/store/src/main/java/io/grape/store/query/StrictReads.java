@@ -1,5 +1,8 @@
 package io.grape.store.query;
 
+import org.jspecify.annotations.Nullable;
+import io.grape.model.filter.Filter;
+import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
@@ -31,25 +34,20 @@ final class StrictReads {
     }
 
     @HotPath
-    static void admitSearches(
-            RequestView request,
-            Collection collection,
-            ReadMeter meter,
-            int queries,
-            int k,
-            int ef,
-            BooleanType exact) {
+    static void admitSearch(RequestView request, Collection collection, ReadMeter meter, SearchDecoder search, @Nullable Filter filter) {
         StrictLimits limits = collection.strictLimits();
         if (limits == null) {
             return;
         }
-        // The k of a named search includes the offset, so the client has checked the limit.
-        if (request.operation() != Operation.NAMED_SEARCH) {
-            limits.rules().mode().check(StrictMode.Limit.MAX_QUERY_LIMIT, "k", k);
+        // The k of a checked search includes the offset, which the limit does not cover.
+        if (!request.isChecked()) {
+            limits.rules().mode().check(StrictMode.Limit.MAX_QUERY_LIMIT, "k", search.k());
         }
-        limits.rules().checkBatchSize(queries);
-        limits.rules().checkSearch(ef, exact == BooleanType.TRUE);
-        admit(request, collection, meter, queries);
+        limits.rules().checkSearch(search.ef(), search.exact() == BooleanType.TRUE);
+        if (filter != null) {
+            limits.rules().checkIndexed(filter);
+        }
+        admit(request, collection, meter, filter == null ? 1 : ReadCost.of(filter));
     }
 
     /** Charges a read whose name hash the collection has accepted. */
@@ -59,7 +57,7 @@ final class StrictReads {
         if (limits == null || meter.isRestarted()) {
             return;
         }
-        if (request.has(RequestField.NAME_HASH) && request.nameHash() == RequestView.ANY_NAME) {
+        if (request.isChecked() && request.nameHash() == RequestView.ANY_NAME) {
             throw unchecked();
         }
         limits.reads().acquire(tokens, meter.trace().resumedNs());

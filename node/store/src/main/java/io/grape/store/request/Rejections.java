@@ -1,5 +1,10 @@
 package io.grape.store.request;
 
+import io.grape.model.Checks;
+import io.grape.codecs.Operation;
+import org.agrona.DirectBuffer;
+import io.grape.shards.ShardHash;
+import io.grape.store.catalog.DenseVector;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Sequences;
@@ -22,18 +27,23 @@ public final class Rejections {
         return request.reject(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
     }
 
-    /** Rejects vectors whose dimension differs from the collection's. */
-    public static ErrorCode dimensionMismatch(RequestView request, int dimension, Collection collection) {
-        if (collection.dimension() == 0) {
+    /** Rejects a plain message for which the collection has no dense vector of that name and dimension. */
+    public static ErrorCode vectorMismatch(RequestView request, Collection collection, DirectBuffer name, int dimension) {
+        if (request.isChecked() && request.operation().kind() == Operation.Kind.READ) {
+            // The client's schema has such a vector.
+            return ErrorCode.STALE_CATALOG;
+        }
+        DenseVector vector = collection.denseVector(name);
+        if (vector == null) {
+            String missing = name.capacity() == 0 ? "default vector" : "vector named " + Checks.quote(name.getStringWithoutLengthUtf8(0, name.capacity()));
             return request.reject(
                     ErrorCode.UNKNOWN_VECTOR,
-                    "collection '" + collection.name()
-                            + "' has no dense default vector; use a query or update that names a vector");
+                    "collection '" + collection.name() + "' has no dense " + missing + "; use a query or update that names a vector of its schema");
         }
         return request.reject(
                 ErrorCode.DIMENSION_MISMATCH,
                 "the request has vectors of " + dimension + " dimensions, but collection '" + collection.name()
-                        + "' expects " + collection.dimension()
+                        + "' expects " + vector.dimension()
                         + "; check that the same embedding model is used for the whole collection");
     }
 
@@ -118,11 +128,13 @@ public final class Rejections {
         return (float) Math.sqrt(squaredNorm);
     }
 
-    /** Rejects a read whose reply cannot carry shard keys, and would list stored ids instead of the application's. */
-    public static ErrorCode needsKeyedRead(RequestView request, Collection collection) {
+    /** Rejects a plain message that lacks a shard key under custom sharding, or has one without it. */
+    public static ErrorCode shardingMismatch(RequestView request) {
         return request.reject(
                 ErrorCode.BAD_REQUEST,
-                "collection '" + collection.name()
-                        + "' has custom sharding, which plain reads do not support; use query or retrieve instead");
+                ShardHash.isByKey(request.collectionId())
+                        ? "Shard key not specified: the collection has custom sharding, and the bulk and callback APIs cannot"
+                                + " name a key; use client.on(collection).withShardKey(key)"
+                        : "the request has a shard key, but the collection does not have custom sharding; remove the key");
     }
 }

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A flyweight with random access to the ids, vectors and payloads of an {@code Upsert} or {@code NamedUpsert}.
+ * A flyweight with random access to the ids, vectors and payloads of an {@code Upsert}.
  *
  * <p>The frame's bounds must already be validated; {@link #isConsistent()} checks the remaining constraints. Not
  * thread-safe. Does not allocate.
@@ -24,7 +24,8 @@ public final class UpsertView {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final UpsertDecoder decoder = new UpsertDecoder();
 
-    private DirectBuffer buffer = new UnsafeBuffer(0, 0);
+    private final DirectBuffer vectorName = new UnsafeBuffer(0, 0);
+private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private int count;
     private int elementsOffset;
     private int elementLength;
@@ -49,6 +50,8 @@ public final class UpsertView {
         elementsOffset = decoder.limit();
         elementLength = points.actingBlockLength();
         decoder.limit(elementsOffset + count * elementLength);
+decoder.skipShardKey();
+decoder.wrapVectorName(vectorName);
         vectorsLength = decoder.vectorsLength();
         vectorsOffset = decoder.limit() + UpsertDecoder.vectorsHeaderLength();
         decoder.limit(vectorsOffset + vectorsLength);
@@ -96,6 +99,11 @@ public final class UpsertView {
     /** Returns whether the write is exempt from indexing back-pressure. */
     public boolean isBulk() {
         return decoder.isBulkRaw() == BooleanType.TRUE.value();
+    }
+
+    /** Returns the name of the vector in UTF-8. */
+    public DirectBuffer vectorName() {
+        return vectorName;
     }
 
     /** Returns the number of points. */

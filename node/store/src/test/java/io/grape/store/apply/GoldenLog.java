@@ -1,5 +1,9 @@
 package io.grape.store.apply;
 
+import java.util.UUID;
+import io.grape.codecs.sbe.DeleteEncoder;
+import io.grape.model.key.ShardKey;
+import io.grape.model.PointId;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grape.codecs.RequestView;
@@ -158,6 +162,7 @@ public final class GoldenLog implements AutoCloseable {
                                 replica.machine.catalog().changesSince(0).changed())
                         .encode(buffer);
             case "plain" -> plainUpsert(text.getBytes(UTF_8), buffer);
+case "keyed-upsert", "keyed-delete" -> keyed(kind.equals("keyed-upsert"), text.split(" "), buffer);
             case "import" -> importRow(text.getBytes(UTF_8), buffer);
             case "update" ->
                 update(
@@ -204,9 +209,24 @@ public final class GoldenLog implements AutoCloseable {
                 .putFloat(3)
                 .putFloat(4)
                 .array();
-        return upsert.putVectors(vector, 0, vector.length)
+        return upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(vector, 0, vector.length)
                 .putPayloads(payload, 0, payload.length)
                 .limit();
+    }
+
+    /** The arguments are a collection, a numeric shard key, an id and optionally a vector name. */
+    private int keyed(boolean isUpsert, String[] arguments, ExpandableArrayBuffer buffer) {
+        int collectionId = replica.machine.catalog().all().stream().filter(collection -> collection.name().equals(arguments[0])).findFirst().orElseThrow().id();
+        byte[] key = ShardKey.of(Long.parseLong(arguments[1])).toBytes();
+        PointId id = arguments[2].contains("-") ? PointId.of(UUID.fromString(arguments[2])) : PointId.of(Long.parseLong(arguments[2]));
+        if (!isUpsert) {
+            DeleteEncoder delete = new DeleteEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+            delete.collectionId(collectionId).pointsCount(1).next().expectedVersion(UpsertView.ANY_VERSION).id().high(id.high()).low(id.low());
+            return delete.putShardKey(key, 0, key.length).limit();
+        }
+        UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        upsert.collectionId(collectionId).dimension(2).pointsCount(1).next().expectedVersion(UpsertView.ANY_VERSION).id().high(id.high()).low(id.low());
+        return upsert.putShardKey(key, 0, key.length).vectorName(arguments.length > 3 ? arguments[3] : "").putVectors(new byte[8], 0, 8).putPayloads(key, 0, 0).limit();
     }
 
     private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {

@@ -15,11 +15,9 @@ import io.grape.codecs.sbe.GroupMigrationCommandEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.NamedSearchEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.SearchEncoder;
-import io.grape.codecs.sbe.SearchHitsDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
@@ -116,7 +114,7 @@ class HiddenShardReadsTest {
     @Test
     void searchSkipsHiddenRows() {
         var search = new SearchEncoder().wrapAndApplyHeader(request, 0, header);
-        search.collectionId(1).k(POINTS).scoreLimit(Float.NaN).putVector(ORIGIN, 0, ORIGIN.length);
+        search.collectionId(1).k(POINTS).scoreLimit(Float.NaN).putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(ORIGIN, 0, ORIGIN.length);
         execute(new SearchHandler(context, node), search.limit());
 
         var found = new SearchReplyDecoder().wrapAndApplyHeader(reply, 0, replyHeader);
@@ -124,13 +122,13 @@ class HiddenShardReadsTest {
     }
 
     @Test
-    void planOfANamedSearchOmitsHiddenRows() {
-        var search = new NamedSearchEncoder().wrapAndApplyHeader(request, 0, header);
-        search.collectionId(1).k(1).scoreLimit(Float.NaN).putVector(ORIGIN, 0, ORIGIN.length);
+    void planOfASearchOmitsHiddenRows() {
+        var search = new SearchEncoder().wrapAndApplyHeader(request, 0, header);
+        search.collectionId(1).k(1).scoreLimit(Float.NaN).putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(ORIGIN, 0, ORIGIN.length);
         execute(new SearchHandler(context, node), search.limit());
 
-        var found = new SearchHitsDecoder().wrapAndApplyHeader(new UnsafeBuffer(body()), 0, replyHeader);
-        assertThat(found.points()).isEqualTo(visibleIds.size());
+        var found = new SearchReplyDecoder().wrapAndApplyHeader(reply, 0, replyHeader);
+        assertThat(found.matches()).isEqualTo(visibleIds.size());
     }
 
     @Test

@@ -128,7 +128,7 @@ public final class Requests {
                 .dimension(dimension)
                 .knownIndex(knownIndex)
                 .isBulk(BooleanType.FALSE)
-                .groupId(UpsertEncoder.groupIdNullValue())
+                .groupId(UpsertEncoder.groupIdNullValue()).nameHash(0).isChecked(BooleanType.FALSE)
                 .pointsCount(vectors.length);
         UnsafeBuffer vectorBytes = new UnsafeBuffer(new byte[vectors.length * dimension * Float.BYTES]);
         StringBuilder payloads = new StringBuilder();
@@ -142,7 +142,7 @@ public final class Requests {
                 vectorBytes.putFloat((i * dimension + c) * Float.BYTES, vectors[i][c], ByteOrder.LITTLE_ENDIAN);
             }
         }
-        upsert.putVectors(vectorBytes, 0, vectorBytes.capacity());
+        upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(vectorBytes, 0, vectorBytes.capacity());
         byte[] payloadBytes = payloads.toString().getBytes(java.nio.charset.StandardCharsets.US_ASCII);
         upsert.putPayloads(payloadBytes, 0, payloadBytes.length);
         length = MessageHeaderEncoder.ENCODED_LENGTH + upsert.encodedLength();
@@ -161,11 +161,11 @@ public final class Requests {
                 .tableEpoch(1)
                 .collectionId(collectionId)
                 .knownIndex(knownIndex)
-                .groupId(DeleteEncoder.groupIdNullValue())
+                .groupId(DeleteEncoder.groupIdNullValue()).nameHash(0).isChecked(BooleanType.FALSE)
                 .pointsCount(ids.length);
         for (long id : ids) {
-            points.next().expectedVersion(expectedVersion).id().high(0).low(id);
-        }
+            points.next().expectedVersion(expectedVersion).id().high(0).low(id); }
+delete.putShardKey(new byte[0], 0, 0);
         length = MessageHeaderEncoder.ENCODED_LENGTH + delete.encodedLength();
         expectedVersion = UpsertView.ANY_VERSION;
         return this;

@@ -1,5 +1,9 @@
 package io.grape.node;
 
+import io.grape.model.schema.Sharding;
+import io.grape.model.filter.Filter;
+import io.grape.model.key.StoredIds;
+import io.grape.model.key.ShardKey;
 import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,14 +59,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Makes the same calls on two nodes with two groups each. The client of one sends only general messages. The other's
- * client chooses compact ones, which must make no observable difference.
+ * client chooses plain ones, which must make no observable difference.
  */
 @Tag("extended")
-class CompactMessagesTest {
+class MessageFamiliesTest {
     private static final long SEED = Long.getLong("grape.test.seed", 61);
     private static final int IDS = 40;
 
-    private static Side compact;
+    private static Side plain;
     private static Side general;
 
     private final Random random = new Random(SEED);
@@ -104,9 +108,8 @@ class CompactMessagesTest {
             return switch (value) {
                 case Position position -> entryNumbers.computeIfAbsent(position, _ -> entryNumbers.size());
                 case Hit hit -> {
-                    int group = table.groupOf(table.shardOf(
-                            collectionId, hit.id().high(), hit.id().low()));
-                    yield List.of(
+                    PointId stored = hit.shardKey() == null ? hit.id() : new StoredIds(hit.shardKey()).of(hit.id());
+int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low())); yield List.of(String.valueOf(hit.shardKey()),
                             hit.id(),
                             hit.score(),
                             hit.payload().toString(),
@@ -155,25 +158,25 @@ class CompactMessagesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        compact = new Side(directory.resolve("compact"));
+        plain = new Side(directory.resolve("plain"));
         general = new Side(directory.resolve("general"));
-        PlainMessages.disableCompactMessages(general.client);
-        PlainMessages.disableCompactMessages(general.admin);
+        PlainMessages.disablePlainMessages(general.client);
+        PlainMessages.disablePlainMessages(general.admin);
     }
 
     @AfterAll
     static void stop() {
-        List.of(compact, general).forEach(side -> CloseHelper.closeAll(side.client, side.admin, side.nodes));
+        List.of(plain, general).forEach(side -> CloseHelper.closeAll(side.client, side.admin, side.nodes));
     }
 
     private static void administer(Consumer<GrapeClient> change) {
-        change.accept(compact.admin);
+        change.accept(plain.admin);
         change.accept(general.admin);
     }
 
     private static String same(String name, Function<CollectionClient, ?> call) {
         Object expected = general.observe(name, call);
-        assertThat(compact.observe(name, call)).as("seed %d", SEED).isEqualTo(expected);
+        assertThat(plain.observe(name, call)).as("seed %d", SEED).isEqualTo(expected);
         return expected.toString();
     }
 
@@ -199,7 +202,7 @@ class CompactMessagesTest {
 
             QueryRequest query = nearest(vector())
                     .limit(pick(1, 5, 30, 1 << 20))
-                    .offset(pick(0, 0, 3))
+                    .offset(pick(0, 0, 3)).filter(filter())
                     .ef(pick(0, 7))
                     .exact(random.nextBoolean())
                     .scoreThreshold(pick(null, null, 0f, 1f))
@@ -212,12 +215,43 @@ class CompactMessagesTest {
                     .doesNotContain("Exception")
                     .isEqualTo(same(name, points -> points.retrieveAsync(lookup).join()));
         }
-        assertThat(compact.changes(name))
+        assertThat(plain.changes(name))
                 .isNotEmpty()
                 .hasToString(general.changes(name).toString());
         assertThat(List.of("upsert", "delete", "get"))
-                .allMatch(compact::hasServed)
+                .allMatch(plain::hasServed)
                 .noneMatch(general::hasServed);
+    }
+
+    @Test
+    void callsWithShardKeysAndNamedVectorsHaveTheSameOutcomes() {
+        CollectionSchema schema = CollectionSchema.empty()
+                .withVector("é", VectorSpec.dense(2, Metric.EUCLIDEAN))
+                .withVector("b", VectorSpec.dense(2, Metric.COSINE))
+                .sharding(Sharding.BY_KEY);
+        List<ShardKey> keys = List.of(ShardKey.of(""), ShardKey.of(1), ShardKey.of("1"), ShardKey.of("k".repeat(1024)));
+        administer(admin -> keys.forEach(admin.on(admin.createCollection("keyed", schema))::createShardKey));
+        for (int round = 0; round < 40; round++) {
+            ShardKey key = round % 10 == 9 ? ShardKey.of("unknown") : keys.get(random.nextInt(keys.size()));
+            String name = pick("é", "b");
+            List<Point> batch = ids().stream().distinct().map(id -> Point.of(id).payload(point(id).payload()).vector(name, vector())).toList();
+            Selector deleted = Selector.ids(ids().subList(0, 2));
+            QueryRequest query = nearest(vector()).using(name).filter(filter()).limit(pick(1, 5, 30));
+            var lookup = new RetrieveRequest(ids(), PayloadSelector.ALL, VectorSelector.of(name));
+            List<Function<CollectionClient, ?>> calls = List.of(
+                    points -> points.upsert(batch),
+                    points -> points.delete(deleted),
+                    points -> points.query(query),
+                    points -> points.queryAsync(query).join(),
+                    points -> points.retrieve(lookup),
+                    points -> points.retrieveAsync(lookup).join());
+            for (Function<CollectionClient, ?> call : calls) {
+                String outcome = same("keyed", points -> call.apply(points.withShardKey(key)));
+                assertThat(outcome.contains("Exception")).as(outcome).isEqualTo(!keys.contains(key));
+            }
+            assertSamePoints("keyed");
+        }
+        assertThat(plain.changes("keyed")).isNotEmpty().hasToString(general.changes("keyed").toString());
     }
 
     @Test
@@ -245,12 +279,17 @@ class CompactMessagesTest {
                     .contains("Exception");
         }
         for (String key : List.of("\ud83d", "k".repeat(100_000))) {
+same("invalid", points -> points.query(nearest(1, 1).where(Filter.field("a").eq(key))));
             same(
                     "invalid",
                     points -> points.upsert(
                             Point.of(1, new float[2]).payload(Payloads.empty().put(key, 1))));
         }
-        same("invalid", points -> points.upsert(List.of()));
+same("invalid", points -> points.query(nearest(1, 1).where(Filter.hasVector("absent"))));
+same("invalid", points -> points.query(nearest(1, 1).using("absent")));
+same("invalid", points -> points.withShardKey(ShardKey.of(1)).query(nearest(1, 1)));
+same("invalid", points -> points.query(nearest(1, 1).ef(Integer.MAX_VALUE)));
+same("invalid", points -> points.upsert(List.of()));
         same("invalid", points -> points.retrieveAsync(RetrieveRequest.of()).join());
         assertSamePoints("invalid");
     }
@@ -268,7 +307,12 @@ class CompactMessagesTest {
                 VectorSpec.dense(2, Metric.EUCLIDEAN),
                 VectorSpec.multi(2, Metric.DOT),
                 VectorSpec.dense(3, Metric.DOT))) {
-            administer(admin -> admin.dropCollection("stale"));
+            administer(admin -> admin.on("stale").addVector("", spec));
+callEverything("stale");
+administer(admin -> admin.on("stale").dropVector(""));
+}
+for (VectorSpec spec : List.of(VectorSpec.multi(2, Metric.DOT), VectorSpec.dense(2, Metric.DOT), VectorSpec.dense(3, Metric.DOT))) {
+administer(admin -> admin.dropCollection("stale"));
             administer(admin ->
                     admin.createCollection("stale", CollectionSchema.empty().withVector("", spec)));
             callEverything("stale");
@@ -284,8 +328,8 @@ class CompactMessagesTest {
             for (String target : targets) {
                 administer(admin -> admin.updateAliases(AliasAction.create("current", target)));
                 same("current", call);
-                assertThat(compact.client.on("current").collection().name()).isEqualTo(target);
-                targets.forEach(CompactMessagesTest::assertSamePoints);
+                assertThat(plain.client.on("current").collection().name()).isEqualTo(target);
+                targets.forEach(MessageFamiliesTest::assertSamePoints);
             }
         }
         administer(admin -> admin.dropCollection("green"));
@@ -312,6 +356,10 @@ class CompactMessagesTest {
         return random.ints(random.nextInt(2, 16), 0, IDS)
                 .mapToObj(id -> id % 3 == 0 ? PointId.of(new UUID(-id, id)) : PointId.of(id))
                 .toList();
+    }
+
+    private Filter filter() {
+        return pick(Filter.all(), Filter.field("z").lt(2), Filter.not(Filter.field("z").lt(2)), Filter.hasId(ids()));
     }
 
     /** Returns one of nine vectors, so that many scores are tied. */

@@ -9,10 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node counts compact upserts, gets and deletes under their own kinds, and general ones as updates and searches. */
-class CompactRequestsTest {
+/** The node counts plain upserts, gets and deletes under their own kinds, and general ones as updates and searches. */
+class PlainRequestsTest {
     @Test
-    void simpleRestAndGrpcRequestsReachTheNodeAsCompactMessages(@TempDir Path directory) {
+    void simpleRestAndGrpcRequestsReachTheNodeAsPlainMessages(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.start(directory, 1, false);
                 TextClient grpc = new TextClient(cluster.gateway(0))) {
             try (GrapeClient client =

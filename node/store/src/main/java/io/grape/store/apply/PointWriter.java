@@ -1,0 +1,92 @@
+package io.grape.store.apply;
+
+import org.jspecify.annotations.Nullable;
+import io.grape.codecs.BackPressure;
+import io.grape.codecs.RequestField;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
+import io.grape.platform.HotPath;
+import io.grape.store.catalog.Collection;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.deduplication.WriteDeduplicator;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Rejections;
+import io.grape.store.request.UpsertView;
+import io.grape.store.state.WriteHandler;
+import io.grape.store.state.WriteLimits;
+import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.model.VectorValidator;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+
+/**
+ * Stores the changes of one log entry, whichever message it holds, and reports them to the load counters and to
+ * migrations. Apply thread only. Does not allocate unless a shard is migrating.
+ */
+final class PointWriter {
+    private final OwnedShards shards;
+    private @Nullable CollectionStore store;
+    private int collectionId;
+    private long index;
+
+    PointWriter(OwnedShards shards) {
+        this.shards = shards;
+    }
+
+    /** Starts the entry at a log index, and returns this writer. */
+    @HotPath
+    PointWriter begin(Collection collection, long entryIndex) {
+        store = collection.store();
+        collectionId = collection.id();
+        index = entryIndex;
+        return this;
+    }
+
+    /** Returns the version that the entry gives to the point with a stored id. */
+    @HotPath
+    long versionOf(long idHigh, long idLow) {
+        return shards.versionOf(collectionId, idHigh, idLow, index);
+    }
+
+    @HotPath
+    void put(Row row) {
+        store().put(row);
+        onChanged(row.idHigh(), row.idLow(), row.valueBytes());
+    }
+
+    /** Replaces the payload and the version of an existing point. */
+    void setPayload(Row row) {
+        store().setPayload(row);
+        onChanged(row.idHigh(), row.idLow(), row.valueBytes());
+    }
+
+    /** Deletes a point, and returns whether it existed. */
+    @HotPath
+    boolean delete(long idHigh, long idLow) {
+        onChanged(idHigh, idLow, 0);
+        return store().delete(idHigh, idLow);
+    }
+
+    /** Makes all changes visible to readers at once, and ends the entry. */
+    @HotPath
+    void publish() {
+        store().publish();
+        store = null;
+    }
+
+    @HotPath
+    private void onChanged(long idHigh, long idLow, int bytes) {
+        shards.recordWrite(collectionId, idHigh, idLow, bytes);
+        if (shards.tracksChanges()) {
+            shards.onPointChanged(collectionId, idHigh, idLow, index);
+        }
+    }
+
+    @HotPath
+    private CollectionStore store() {
+        return Objects.requireNonNull(store, "no entry has begun");
+    }
+}

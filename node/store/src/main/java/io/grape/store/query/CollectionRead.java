@@ -1,0 +1,121 @@
+package io.grape.store.query;
+
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.grape.platform.HotPath;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.QueryDecoder;
+import io.grape.codecs.sbe.QueryReplyEncoder;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageCodec;
+import io.grape.model.stage.StageResult;
+import io.grape.model.stage.StageResultCodec;
+import io.grape.query.index.PayloadSearcher;
+import io.grape.query.stage.StageContext;
+import io.grape.query.stage.StageExecutor;
+import io.grape.query.trace.PlanText;
+import io.grape.shards.ShardCoverage;
+import io.grape.store.catalog.Collection;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.ownership.ReadableShards;
+import io.grape.store.request.ResponseSender;
+import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.StoreView;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.io.ExpandableDirectBufferOutputStream;
+
+/**
+ * Gives a read its collection and a snapshot that matches the group's shards, whichever message it came in. Call
+ * {@link #find}, decide which shards to read, and then call {@link #begin} and {@link #end}.
+ *
+ * <p>Confined to the query thread. Allocates only on the first read of a collection.
+ */
+final class CollectionRead {
+    private final QueryContext context;
+    private final StoreReaderCache<StoreView> views;
+    private final ShardOwnershipGuard ownership = new ShardOwnershipGuard();
+    private @Nullable Collection collection;
+    private @Nullable StoreView view;
+    private int groupId;
+    private long index;
+
+    CollectionRead(QueryContext context) {
+        this.context = context;
+        this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
+    }
+
+    /** Looks the request's collection up, and returns {@code OK} if it exists under the requested name. */
+    @HotPath
+    ErrorCode find(RequestView request, HostedGroup group) {
+        // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
+        ownership.begin(group);
+        Collection found = group.data().catalog().byId(request.collectionId());
+        if (found == null) {
+            return context.missingCollectionError(request, group);
+        }
+        collection = found;
+        groupId = group.groupId();
+        index = group.appliedIndex().getAsLong();
+        return found.matchesName(request.nameHash()) ? ErrorCode.OK : ErrorCode.STALE_CATALOG;
+    }
+
+    /**
+     * Pins the snapshot, after which a migration cannot change the result, however long the read takes.
+     *
+     * @return {@code OK}, or {@code MIGRATING} if the group's shards have changed since {@link #find}
+     */
+    @HotPath
+    ErrorCode begin() {
+        view = views.get(groupId, collection()).begin();
+        return ownership.end();
+    }
+
+    /** Releases the snapshot, if one was pinned. */
+    @HotPath
+    void end(ReadMeter meter) {
+        StoreView pinned = view;
+        view = null;
+        collection = null;
+        if (pinned != null) {
+            meter.trace().addRowsRead(pinned.rowsRead());
+            pinned.end();
+        }
+    }
+
+    /** Opens a searcher that evaluates filters on the visible rows of the snapshot. */
+    PayloadSearcher searcher(ReadMeter meter) {
+        Collection target = collection();
+        return target.store().payloadIndex().searcher(view(), target.schema(), ownership.hidden(target), meter);
+    }
+
+    @HotPath
+    Collection collection() {
+        return Objects.requireNonNull(collection);
+    }
+
+    @HotPath
+    StoreView view() {
+        return Objects.requireNonNull(view);
+    }
+
+    ShardOwnershipGuard ownership() {
+        return ownership;
+    }
+
+    int groupId() {
+        return groupId;
+    }
+
+    /** Returns a log index that the snapshot includes. */
+    long index() {
+        return index;
+    }
+}
