@@ -1,5 +1,6 @@
 package io.grape.client.internal.call;
 
+import java.util.BitSet;
 import io.grape.model.log.SearchFilters;
 import io.grape.model.key.ShardKeySelector;
 import io.grape.model.schema.VectorSpec;
@@ -53,16 +54,40 @@ import org.jspecify.annotations.Nullable;
  * Chooses between the two message families, from the request and the cached schema; see ADR 21.
  *
  * <p>A request is plain if it is one upsert, delete by id, retrieval or nearest search, concerns at most one dense vector
- * and one shard key, and fits the limits of its message. Each method encodes the plain message, or returns null for a
- * general one. That includes every request that does not fit the schema, so the family never determines an error.
+ * and one shard key, and fits the limits of its message. Every other request is general.
+ * That includes every request that does not fit the schema, so the family never determines an error.
  */
-record MessageChoice(RequestRouter router, CollectionInfo collection) {
+public record MessageChoice(RequestRouter router, CollectionInfo collection) {
+    private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - Splitter.ENVELOPE_BYTES;
     private static final int MAX_PAYLOAD_BYTES = MessageLimits.PART_BYTES + Splitter.ENVELOPE_BYTES;
     /** As many as a part of a divided write can hold, at two bytes each. */
     private static final int MAX_PAYLOAD_VALUES = MAX_PAYLOAD_BYTES / 2;
 
-    /** Chooses for one part of a write, whose operations fit the schema and take {@code bytes} in an {@code Update}. */
-    @Nullable ClientRequest plainWrite(List<Update> operations, long bytes) {
+    /** Encodes one part of a write, whose operations fit the schema and take {@code bytes} in an {@code Update}. */
+ClientRequest write(List<Update> operations, BitSet shards, long bytes) {
+ClientRequest plain = plainWrite(operations, bytes);
+return plain != null ? plain : generalWrite(operations, shards, bytes);
+}
+
+    /**
+     * Encodes all operations, which take at most {@code bytes}, as one {@code Update}.
+     *
+     * @throws GrapeException if a payload is invalid, or with {@code MESSAGE_TOO_LARGE} if they exceed a log entry
+     */
+    public ClientRequest generalWrite(List<Update> operations, BitSet shards, long bytes) {
+        operations.forEach(Updates::checkPayloads);
+        if (bytes > MAX_OPERATION_BYTES) {
+            List<PointId> ids = Updates.ids(operations.getFirst());
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the operation " + (ids.isEmpty() ? "by filter" : "on point " + ids.getFirst()) + " is " + bytes
+                            + " bytes long, but the maximum is " + MAX_OPERATION_BYTES
+                            + "; make its vectors, payload or filter smaller");
+        }
+        return router.request().update(collection, shards, operations, (int) bytes);
+    }
+
+private @Nullable ClientRequest plainWrite(List<Update> operations, long bytes) {
         Update operation = operations.getFirst();
         List<PointId> ids = Updates.ids(operation);
         if (!router.allowsPlainMessages() || operations.size() > 1 || ids.isEmpty() || ids.size() > router.maxWritePoints()) {
@@ -100,7 +125,7 @@ record MessageChoice(RequestRouter router, CollectionInfo collection) {
         return true;
     }
 
-    /** Chooses for the stages of one round trip. */
+    /** Encodes the stages of one round trip, or returns null if they need a {@code Query}. */
     @Nullable PlainRead plainRead(List<Stage> stages, ReadOptions options) {
         if (!router.allowsPlainMessages() || stages.size() != 1 || !(stages.getFirst() instanceof Stage.Points stage)) {
             return null;
