@@ -1146,7 +1146,7 @@
             <field name="index" id="7" type="int64" description="Log index"/>
             <field name="length" id="8" type="int32" description="Frame length in bytes"/>
         </group>
-        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert and NamedUpsert (with the assigned version in expectedVersion), Delete, NamedDelete, Update, CreateCollection, DropCollection, RenameCollection, PublishCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
+        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert (with the assigned version in expectedVersion), Delete, Update, CreateCollection, DropCollection, RenameCollection, PublishCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
     </sbe:message>
 
     <!-- Replica placement -->

@@ -1,18 +1,17 @@
 package io.grape.client;
 
-import io.grape.client.internal.call.KeyedWrites;
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.collection.Position;
 import io.grape.client.feed.Change;
 import io.grape.client.feed.ChangesPage;
+import io.grape.client.internal.call.KeyedWrites;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.FutureReply;
 import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.internal.routing.Splitter;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.PublishRequest;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
@@ -22,7 +21,6 @@ import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
@@ -161,8 +159,11 @@ public final class ChangeFeed {
             return plain;
         }
         Update operation = plain.kind() == Change.Kind.DELETED
-                ? Update.delete(Selector.ids(plain.points().stream().map(Hit::id).toList()))
-                : Update.upsert(plain.points().stream().map(hit -> new Point(hit.id(), hit.vectors(), hit.payload())).toList());
+                ? Update.delete(
+                        Selector.ids(plain.points().stream().map(Hit::id).toList()))
+                : Update.upsert(plain.points().stream()
+                        .map(hit -> new Point(hit.id(), hit.vectors(), hit.payload()))
+                        .toList());
         if (shardKey.length > 0) {
             operation = operation.shardKey(ShardKey.fromBytes(shardKey, 0, shardKey.length));
         }
@@ -181,12 +182,14 @@ public final class ChangeFeed {
     private Change decodeChange(DirectBuffer buffer, int frameOffset, Position position) {
         MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, frameOffset);
         return switch (header.templateId()) {
-            case UpsertDecoder.TEMPLATE_ID -> decodeUpsert(new UpsertDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
+            case UpsertDecoder.TEMPLATE_ID ->
+                decodeUpsert(new UpsertDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case UpdateDecoder.TEMPLATE_ID ->
                 decodeUpdate(new UpdateDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case ImportRowsDecoder.TEMPLATE_ID ->
                 decodeImport(new ImportRowsDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
-            case DeleteDecoder.TEMPLATE_ID -> decodeDelete(new DeleteDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
+            case DeleteDecoder.TEMPLATE_ID ->
+                decodeDelete(new DeleteDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case CreateCollectionDecoder.TEMPLATE_ID -> {
                 CreateCollectionDecoder create =
                         new CreateCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
@@ -269,18 +272,18 @@ public final class ChangeFeed {
         return new Change(position, Change.Kind.UPDATED, update.collectionId(), "", List.of(), null, batch);
     }
 
-private Change decodeDelete(DeleteDecoder delete, Position position) {
+    private Change decodeDelete(DeleteDecoder delete, Position position) {
         List<Hit> points = new ArrayList<>();
         for (DeleteDecoder.PointsDecoder point : delete.points()) {
             points.add(idOnly(new PointId(point.id().high(), point.id().low())));
         }
         byte[] key = new byte[delete.shardKeyLength()];
-delete.getShardKey(key, 0, key.length);
-Change change = new Change(position, Change.Kind.DELETED, delete.collectionId(), "", points);
-return present(change, delete.isChecked(), key);
+        delete.getShardKey(key, 0, key.length);
+        Change change = new Change(position, Change.Kind.DELETED, delete.collectionId(), "", points);
+        return present(change, delete.isChecked(), key);
     }
 
-private Change decodeUpsert(UpsertDecoder upsert, Position position) {
+    private Change decodeUpsert(UpsertDecoder upsert, Position position) {
         int dimension = upsert.dimension();
         UpsertDecoder.PointsDecoder point = upsert.points();
         int count = point.count();
@@ -296,10 +299,10 @@ private Change decodeUpsert(UpsertDecoder upsert, Position position) {
             payloadLengths[i] = point.payloadLength();
         }
         byte[] key = new byte[upsert.shardKeyLength()];
-upsert.getShardKey(key, 0, key.length);
-String vectorName = upsert.vectorName();
-DirectBuffer buffer = upsert.buffer();
-int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
+        upsert.getShardKey(key, 0, key.length);
+        String vectorName = upsert.vectorName();
+        DirectBuffer buffer = upsert.buffer();
+        int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
         int payloadOffset = vectorsOffset + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
         List<Hit> points = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -315,6 +318,6 @@ int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
                     new Hit(new PointId(idsHigh[i], idsLow[i]), versions[i], 1, Payloads.lazy(payload), vectors, null));
         }
         Change change = new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
-return present(change, upsert.isChecked(), key);
+        return present(change, upsert.isChecked(), key);
     }
 }

@@ -243,7 +243,8 @@ public final class CollectionClient {
     /** Asynchronous version of {@link #retrieve(RetrieveRequest)}. */
     public CompletableFuture<List<Hit>> retrieveAsync(RetrieveRequest request) {
         return readAsync(
-                Coordinator.onlyStage(request, options.shardKeys()), call -> call.coordinator().retrieve(request));
+                Coordinator.onlyStage(request, options.shardKeys()),
+                call -> call.coordinator().retrieve(request));
     }
 
     /**

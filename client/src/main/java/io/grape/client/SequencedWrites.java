@@ -1,10 +1,9 @@
 package io.grape.client;
 
-import io.grape.client.internal.call.MessageChoice;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.WriteResult;
-import io.grape.client.internal.call.UpdateWrite;
+import io.grape.client.internal.call.MessageChoice;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.routing.RequestValidator;
@@ -115,7 +114,10 @@ public final class SequencedWrites {
         List<Splitter.Slice> owners = new Splitter(router).byOwner(collection.id(), routingIds);
         RequestValidator.checkOneGroup(owners.size() == 1);
         // Never a plain message: a replay, perhaps after an upgrade, must have the type of the recorded outcome.
-        ClientRequest request = new MessageChoice(router, collection).generalWrite(operations, owners.getFirst().shards(),
+        ClientRequest request = new MessageChoice(router, collection)
+                .generalWrite(
+                        operations,
+                        owners.getFirst().shards(),
                         operations.stream().mapToLong(UpdateBatches::maxSize).sum());
         return router.callSequenced(request.toGroup(owners.getFirst().groupId()), sequence);
     }

@@ -139,7 +139,10 @@ final class GroupFrames {
                     .low(result.ids()[i]);
         }
         reply.indexesCount(0);
-reply.putSealedShards(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0).metric("DOT").strategy("graph");
+        reply.putSealedShards(new byte[0], 0, 0)
+                .putPayloads(new byte[0], 0, 0)
+                .metric("DOT")
+                .strategy("graph");
         return toFrame(buffer, reply.limit());
     }
 

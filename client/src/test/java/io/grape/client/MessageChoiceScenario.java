@@ -1,35 +1,35 @@
 package io.grape.client;
 
-import io.grape.model.schema.Sharding;
-import io.grape.shards.ShardCoverage;
-import io.grape.codecs.sbe.SearchReplyEncoder;
-import io.grape.model.schema.CollectionSchema;
-import io.grape.client.collection.CollectionInfo;
-import io.grape.model.query.QueryRequest;
-import io.grape.model.key.ShardKey;
-import io.grape.model.schema.Metric;
-import io.grape.model.schema.CollectionDefinition;
-import io.grape.model.schema.VectorSpec;
-import io.grape.shards.ShardHash;
 import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
 import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
+import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.platform.testing.Wait;
+import io.grape.shards.ShardCoverage;
+import io.grape.shards.ShardHash;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -118,18 +118,31 @@ class MessageChoiceScenario extends ClientFixture {
                 .sharding(Sharding.BY_KEY);
         var definition = new CollectionDefinition(ShardHash.BY_KEY_FLAG | 8, "keyed", List.of(), schema, 0);
         Point image = Point.of(1).vector("image", 1, 2);
-        QueryRequest search = nearest(1, 2).using("image").where(Filter.field("year").lt(2000));
+        QueryRequest search =
+                nearest(1, 2).using("image").where(Filter.field("year").lt(2000));
         try (GrapeClient client = connectToTwoGroups()) {
             CollectionClient all = client.on(new CollectionInfo(definition, 0, 0, 0));
             CollectionClient tenant = all.withShardKey(ShardKey.of("acme"));
             assertSends(Operation.UPSERT, () -> tenant.upsert(image));
             assertSends(Operation.DELETE, () -> tenant.delete(1, 2, 3));
-            assertSends(Operation.GET, () -> tenant.retrieve(RetrieveRequest.of(1, 2, 3, 4, 5, 6).withVectors(VectorSelector.of("image"))));
+            assertSends(
+                    Operation.GET,
+                    () -> tenant.retrieve(
+                            RetrieveRequest.of(1, 2, 3, 4, 5, 6).withVectors(VectorSelector.of("image"))));
             assertThat(cluster.requests).hasSize(1);
-            assertSends(Operation.SEARCH, () -> tenant.query(search), () -> tenant.queryAsync(search).join());
+            assertSends(
+                    Operation.SEARCH,
+                    () -> tenant.query(search),
+                    () -> tenant.queryAsync(search).join());
             assertThat(cluster.requests).hasSize(1);
-            assertSends(Operation.UPDATE, () -> tenant.upsert(image.vector("tokens", 1, 2)), () -> tenant.upsert(Point.of(1).vector("tokens", 1, 2)));
-            assertSends(Operation.QUERY, () -> all.query(search), () -> tenant.query(search.using("tokens")),
+            assertSends(
+                    Operation.UPDATE,
+                    () -> tenant.upsert(image.vector("tokens", 1, 2)),
+                    () -> tenant.upsert(Point.of(1).vector("tokens", 1, 2)));
+            assertSends(
+                    Operation.QUERY,
+                    () -> all.query(search),
+                    () -> tenant.query(search.using("tokens")),
                     () -> tenant.retrieve(RetrieveRequest.of(1).withVectors(VectorSelector.ALL)));
         }
     }
@@ -140,7 +153,8 @@ class MessageChoiceScenario extends ClientFixture {
             CollectionClient words = client.on(WORDS);
             ThrowingCallable search = () -> words.queryAsync(nearest(1, 2)).join();
             assertThat(sent(ErrorCode.MESSAGE_TOO_LARGE, search)).containsExactly(Operation.SEARCH, Operation.QUERY);
-            for (ErrorCode code : List.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.NOT_FINITE)) {
+            for (ErrorCode code :
+                    List.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH, ErrorCode.NOT_FINITE)) {
                 assertThat(sent(code, search)).containsExactly(Operation.SEARCH);
             }
         }
@@ -191,13 +205,26 @@ class MessageChoiceScenario extends ClientFixture {
     private static void serveHit(FakeNode node, Request request) {
         int group = GroupFrames.groupOf(request);
         byte[] payload = Payloads.toBytes(POINT.payload());
-ShardCoverage coverage = GroupFrames.coverage(group);
-var reply = new SearchReplyEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
-reply.sessionId(request.sessionId()).correlationId(request.correlationId()).groupId(group).index(1);
-reply.shardCount(coverage.count()).shardsHash(coverage.hash());
-reply.hitsCount(1).next().score(group).version(7).payloadLength(payload.length).id().low(group);
-reply.indexesCount(0);
-reply.putSealedShards(payload, 0, 0).putPayloads(payload, 0, payload.length).metric("COSINE").strategy("graph");
-node.reply(request, Arrays.copyOf(reply.buffer().byteArray(), reply.limit()));
+        ShardCoverage coverage = GroupFrames.coverage(group);
+        var reply =
+                new SearchReplyEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
+        reply.sessionId(request.sessionId())
+                .correlationId(request.correlationId())
+                .groupId(group)
+                .index(1);
+        reply.shardCount(coverage.count()).shardsHash(coverage.hash());
+        reply.hitsCount(1)
+                .next()
+                .score(group)
+                .version(7)
+                .payloadLength(payload.length)
+                .id()
+                .low(group);
+        reply.indexesCount(0);
+        reply.putSealedShards(payload, 0, 0)
+                .putPayloads(payload, 0, payload.length)
+                .metric("COSINE")
+                .strategy("graph");
+        node.reply(request, Arrays.copyOf(reply.buffer().byteArray(), reply.limit()));
     }
 }

@@ -140,7 +140,10 @@ public final class ReplyFrames {
             hits.next().score(scores[i]).version(i + 1).id().high(0).low(ids[i]);
         }
         encoder.indexesCount(0);
-encoder.putSealedShards(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0).metric("DOT").strategy("graph");
+        encoder.putSealedShards(new byte[0], 0, 0)
+                .putPayloads(new byte[0], 0, 0)
+                .metric("DOT")
+                .strategy("graph");
         return toFrame(buffer, encoder.limit());
     }
 
@@ -167,7 +170,8 @@ encoder.putSealedShards(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0).metric
             boolean hasPayload = id % 4 == 0 && dimension > 0;
             points.next()
                     .version(isPresent ? id * 10 : PointBatch.ABSENT_VERSION)
-                    .payloadLength(hasPayload ? 1 : 0).hasVector(isPresent && dimension > 0 ? BooleanType.TRUE : BooleanType.FALSE)
+                    .payloadLength(hasPayload ? 1 : 0)
+                    .hasVector(isPresent && dimension > 0 ? BooleanType.TRUE : BooleanType.FALSE)
                     .id()
                     .high(0)
                     .low(id);

@@ -1,10 +1,10 @@
 package io.grape.client;
 
-import io.grape.client.ClientFixture.RecordingCallback;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.grape.client.ClientFixture.RecordingCallback;
 import io.grape.client.GroupFrames.QueryResult;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.collection.Consistency;
@@ -92,8 +92,8 @@ class ScatterGatherScenario extends ClientFixture {
         text.append(':');
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         upsert.skipShardKey();
-upsert.skipVectorName();
-int length = upsert.vectorsLength();
+        upsert.skipVectorName();
+        int length = upsert.vectorsLength();
         upsert.getVectors(bytes, 0, length);
         for (int offset = 0; offset < length; offset += Float.BYTES) {
             text.append(' ').append(bytes.getFloat(offset, ByteOrder.LITTLE_ENDIAN));

@@ -104,7 +104,6 @@ public enum Operation {
             Merge.TOP_K,
             "search"),
 
-
     /** Runs the stages of a query, retrieval, scroll, count or facet. */
     QUERY(
             QueryDecoder.TEMPLATE_ID,
@@ -447,7 +446,6 @@ public enum Operation {
     public int minFeatureVersion() {
         return FeatureVersion.BASELINE;
     }
-
 
     /** Returns which groups receive the request. */
     public Routing routing() {

@@ -1,12 +1,12 @@
 package io.grape.codecs;
 
-import io.grape.codecs.sbe.ExportRowsDecoder;
-import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.DeleteDecoder;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ExportRowsDecoder;
 import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
@@ -236,7 +236,8 @@ public final class RequestView {
     /** Returns the version that an upsert or delete expects a point to have. */
     @HotPath
     public long expectedVersion(int point) {
-        return buffer.getLong(pointOffset(point) + DeleteDecoder.PointsDecoder.expectedVersionEncodingOffset(), LITTLE_ENDIAN);
+        return buffer.getLong(
+                pointOffset(point) + DeleteDecoder.PointsDecoder.expectedVersionEncodingOffset(), LITTLE_ENDIAN);
     }
 
     /** Returns whether the listed points belong to a shard key, which then determines their shard. */

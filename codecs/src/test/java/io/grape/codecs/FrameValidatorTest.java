@@ -136,7 +136,10 @@ class FrameValidatorTest {
     private int encodeUpsert(int offset) {
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, offset, header);
         upsert.dimension(1).pointsCount(1).next().payloadLength(0).id().high(0).low(1);
-        upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(new byte[4], 0, 4).putPayloads(new byte[0], 0, 0);
+        upsert.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putVectors(new byte[4], 0, 4)
+                .putPayloads(new byte[0], 0, 0);
         return HEADER_LENGTH + upsert.encodedLength();
     }
 
@@ -149,7 +152,7 @@ class FrameValidatorTest {
                 .consistency(io.grape.codecs.sbe.Consistency.LOCAL);
         int groupOffset = get.limit();
         get.pointsCount(1).next();
-get.putShardKey(new byte[0], 0, 0).vectorName("");
+        get.putShardKey(new byte[0], 0, 0).vectorName("");
         header.version(NEWER_VERSION);
         assertThat(FrameValidator.hasUnknownFields(bytes, 0, get.limit())).isFalse();
         assertThat(FrameValidator.hasUnknownFields(bytes, 0, get.limit() + 4))

@@ -87,7 +87,8 @@ class OperationTest {
         Message message = message(operation.templateId());
 
         assertThat(message.groups()).hasSize(1);
-        assertThat(layout(message.groups().getFirst())).startsWith(operation.kind() == Kind.WRITE ? "id:pointId expectedVersion:int64" : "id:pointId");
+        assertThat(layout(message.groups().getFirst()))
+                .startsWith(operation.kind() == Kind.WRITE ? "id:pointId expectedVersion:int64" : "id:pointId");
         assertThat(message.data().getFirst().name()).isEqualTo("shardKey");
     }
 

@@ -81,8 +81,8 @@ public class CodecBenchmark {
             sum += points.next().id().low();
         }
         upsert.skipShardKey();
-upsert.skipVectorName();
-return sum + upsert.vectorsLength();
+        upsert.skipVectorName();
+        return sum + upsert.vectorsLength();
     }
 
     private UnsafeBuffer copy(int length) {

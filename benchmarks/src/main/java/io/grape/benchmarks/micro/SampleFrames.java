@@ -35,7 +35,10 @@ public final class SampleFrames {
                     .high(0)
                     .low(i);
         }
-        upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(vectors, 0, points * dimension * Float.BYTES).putPayloads(vectors, 0, 0);
+        upsert.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putVectors(vectors, 0, points * dimension * Float.BYTES)
+                .putPayloads(vectors, 0, 0);
         return MessageHeaderEncoder.ENCODED_LENGTH + upsert.encodedLength();
     }
 

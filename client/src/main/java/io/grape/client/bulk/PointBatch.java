@@ -284,7 +284,9 @@ public final class PointBatch {
                 + UpsertEncoder.BLOCK_LENGTH
                 + GroupSizeEncodingEncoder.ENCODED_LENGTH
                 + (long) points * UpsertEncoder.PointsEncoder.sbeBlockLength()
-                + UpsertEncoder.shardKeyHeaderLength() + UpsertEncoder.vectorNameHeaderLength() + UpsertEncoder.vectorsHeaderLength()
+                + UpsertEncoder.shardKeyHeaderLength()
+                + UpsertEncoder.vectorNameHeaderLength()
+                + UpsertEncoder.vectorsHeaderLength()
                 + (long) points * dimension * Float.BYTES
                 + UpsertEncoder.payloadsHeaderLength()
                 + payloadBytes;

@@ -1,8 +1,8 @@
 package io.grape.client.callback;
 
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.client.bulk.PointBatch;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.GetReplyDecoder.PointsDecoder;
@@ -96,7 +96,8 @@ public final class PointCursor {
         pointOffset += pointLength;
         vectorOffset += vectorBytes;
         payloadOffset += payloadLength;
-        boolean hasVector = buffer.getByte(pointOffset + PointsDecoder.hasVectorEncodingOffset()) == BooleanType.TRUE.value();
+        boolean hasVector =
+                buffer.getByte(pointOffset + PointsDecoder.hasVectorEncodingOffset()) == BooleanType.TRUE.value();
         vectorBytes = hasVector ? reply.dimension() * Float.BYTES : 0;
         payloadLength = buffer.getInt(pointOffset + PAYLOAD_LENGTH_OFFSET, ORDER);
         if (vectorBytes > vectorsEnd - vectorOffset

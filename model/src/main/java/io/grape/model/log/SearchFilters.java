@@ -1,19 +1,9 @@
 package io.grape.model.log;
 
-import org.agrona.concurrent.UnsafeBuffer;
 import io.grape.model.Checks;
 import io.grape.model.filter.Filter;
-import io.grape.model.Point;
-import io.grape.model.PointId;
-import io.grape.model.update.Update;
-import io.grape.model.update.Updates;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the filter of a {@code Search} to and from the binary form that updates use. Thread-safe. */

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import io.grape.codecs.sbe.BooleanType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +17,7 @@ import io.grape.client.internal.session.ReplyHandler;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.client.internal.session.SessionConfig;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
@@ -238,7 +238,10 @@ class LargeRequestsSystemTest {
             var search = new SearchEncoder().wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder());
             search.collectionId(narrow.id()).k(1).consistency(io.grape.codecs.sbe.Consistency.LINEARIZABLE);
             search.nameHash(0).isChecked(BooleanType.FALSE).withPayload(BooleanType.FALSE);
-search.putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(new byte[dimension * Float.BYTES], 0, dimension * Float.BYTES);
+            search.putShardKey(new byte[0], 0, 0)
+                    .vectorName("")
+                    .putFilter(new byte[0], 0, 0)
+                    .putVector(new byte[dimension * Float.BYTES], 0, dimension * Float.BYTES);
             core.submit(slot, search.limit(), false, RequestSlot.LEADER, 1, handler, timeoutNs);
             assertThat(outcome.join()).contains(dimension + " dimensions");
         }

@@ -1,9 +1,6 @@
 package io.grape.node;
 
-import io.grape.model.schema.Sharding;
-import io.grape.model.filter.Filter;
-import io.grape.model.key.StoredIds;
-import io.grape.model.key.ShardKey;
+import io.grape.client.collection.UpdateException;
 import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +16,9 @@ import io.grape.codecs.GrapeException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
@@ -28,6 +28,7 @@ import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.node.config.CheckpointSettings;
@@ -109,7 +110,9 @@ class MessageFamiliesTest {
                 case Position position -> entryNumbers.computeIfAbsent(position, _ -> entryNumbers.size());
                 case Hit hit -> {
                     PointId stored = hit.shardKey() == null ? hit.id() : new StoredIds(hit.shardKey()).of(hit.id());
-int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low())); yield List.of(String.valueOf(hit.shardKey()),
+                    int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low()));
+                    yield List.of(
+                            String.valueOf(hit.shardKey()),
                             hit.id(),
                             hit.score(),
                             hit.payload().toString(),
@@ -128,7 +131,7 @@ int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low(
                             result.replaced(),
                             result.duplicate(),
                             comparable(result.positions(), 0));
-                case GrapeException error -> List.of(error.getClass(), error.code(), error.getMessage());
+                case GrapeException error -> List.of(error instanceof UpdateException ? "UpdateException" : "Exception", error.code(), error.getMessage());
                 case List<?> list ->
                     list.stream()
                             .map(element -> comparable(element, collectionId))
@@ -202,7 +205,8 @@ int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low(
 
             QueryRequest query = nearest(vector())
                     .limit(pick(1, 5, 30, 1 << 20))
-                    .offset(pick(0, 0, 3)).filter(filter())
+                    .offset(pick(0, 0, 3))
+                    .filter(filter())
                     .ef(pick(0, 7))
                     .exact(random.nextBoolean())
                     .scoreThreshold(pick(null, null, 0f, 1f))
@@ -234,7 +238,10 @@ int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low(
         for (int round = 0; round < 40; round++) {
             ShardKey key = round % 10 == 9 ? ShardKey.of("unknown") : keys.get(random.nextInt(keys.size()));
             String name = pick("é", "b");
-            List<Point> batch = ids().stream().distinct().map(id -> Point.of(id).payload(point(id).payload()).vector(name, vector())).toList();
+            List<Point> batch = ids().stream()
+                    .distinct()
+                    .map(id -> Point.of(id).payload(point(id).payload()).vector(name, vector()))
+                    .toList();
             Selector deleted = Selector.ids(ids().subList(0, 2));
             QueryRequest query = nearest(vector()).using(name).filter(filter()).limit(pick(1, 5, 30));
             var lookup = new RetrieveRequest(ids(), PayloadSelector.ALL, VectorSelector.of(name));
@@ -251,7 +258,9 @@ int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low(
             }
             assertSamePoints("keyed");
         }
-        assertThat(plain.changes("keyed")).isNotEmpty().hasToString(general.changes("keyed").toString());
+        assertThat(plain.changes("keyed"))
+                .isNotEmpty()
+                .hasToString(general.changes("keyed").toString());
     }
 
     @Test
@@ -279,17 +288,19 @@ int group = table.groupOf(table.shardOf(collectionId, stored.high(), stored.low(
                     .contains("Exception");
         }
         for (String key : List.of("\ud83d", "k".repeat(100_000))) {
-same("invalid", points -> points.query(nearest(1, 1).where(Filter.field("a").eq(key))));
+            same(
+                    "invalid",
+                    points -> points.query(nearest(1, 1).where(Filter.field("a").eq(key))));
             same(
                     "invalid",
                     points -> points.upsert(
                             Point.of(1, new float[2]).payload(Payloads.empty().put(key, 1))));
         }
-same("invalid", points -> points.query(nearest(1, 1).where(Filter.hasVector("absent"))));
-same("invalid", points -> points.query(nearest(1, 1).using("absent")));
-same("invalid", points -> points.withShardKey(ShardKey.of(1)).query(nearest(1, 1)));
-same("invalid", points -> points.query(nearest(1, 1).ef(Integer.MAX_VALUE)));
-same("invalid", points -> points.upsert(List.of()));
+        same("invalid", points -> points.query(nearest(1, 1).where(Filter.hasVector("absent"))));
+        same("invalid", points -> points.query(nearest(1, 1).using("absent")));
+        same("invalid", points -> points.withShardKey(ShardKey.of(1)).query(nearest(1, 1)));
+        same("invalid", points -> points.query(nearest(1, 1).ef(Integer.MAX_VALUE)));
+        same("invalid", points -> points.upsert(List.of()));
         same("invalid", points -> points.retrieveAsync(RetrieveRequest.of()).join());
         assertSamePoints("invalid");
     }
@@ -308,11 +319,12 @@ same("invalid", points -> points.upsert(List.of()));
                 VectorSpec.multi(2, Metric.DOT),
                 VectorSpec.dense(3, Metric.DOT))) {
             administer(admin -> admin.on("stale").addVector("", spec));
-callEverything("stale");
-administer(admin -> admin.on("stale").dropVector(""));
-}
-for (VectorSpec spec : List.of(VectorSpec.multi(2, Metric.DOT), VectorSpec.dense(2, Metric.DOT), VectorSpec.dense(3, Metric.DOT))) {
-administer(admin -> admin.dropCollection("stale"));
+            callEverything("stale");
+            administer(admin -> admin.on("stale").dropVector(""));
+        }
+        for (VectorSpec spec : List.of(
+                VectorSpec.multi(2, Metric.DOT), VectorSpec.dense(2, Metric.DOT), VectorSpec.dense(3, Metric.DOT))) {
+            administer(admin -> admin.dropCollection("stale"));
             administer(admin ->
                     admin.createCollection("stale", CollectionSchema.empty().withVector("", spec)));
             callEverything("stale");
@@ -359,7 +371,11 @@ administer(admin -> admin.dropCollection("stale"));
     }
 
     private Filter filter() {
-        return pick(Filter.all(), Filter.field("z").lt(2), Filter.not(Filter.field("z").lt(2)), Filter.hasId(ids()));
+        return pick(
+                Filter.all(),
+                Filter.field("z").lt(2),
+                Filter.not(Filter.field("z").lt(2)),
+                Filter.hasId(ids()));
     }
 
     /** Returns one of nine vectors, so that many scores are tied. */

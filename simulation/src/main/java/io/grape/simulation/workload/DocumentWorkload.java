@@ -1,5 +1,6 @@
 package io.grape.simulation.workload;
 
+import io.grape.codecs.Operation;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.call.CatalogClient;
 import io.grape.client.internal.call.CollectionBinding;
@@ -142,7 +143,7 @@ final class DocumentWorkload {
             read.check(frames);
             hasFinalRead = isFinal;
         });
-        QueryGather gather = new QueryGather(handler, table, groups.length, true);
+        QueryGather gather = new QueryGather(handler, Operation.QUERY, table, groups.length, true);
         for (int part = 0; part < groups.length; part++) {
             send(false, groups[part], gather.part(part), read::encode);
         }

@@ -58,7 +58,7 @@ final class RequestWriter {
     int upsert(MutableDirectBuffer buffer, int collectionId, long[] keys, long value, long expectedVersion) {
         byte[] payload = ("{\"v\":" + value + "}").getBytes(StandardCharsets.US_ASCII);
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, header);
-upsert.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
+        upsert.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
         upsert.tableEpoch(ShardTable.FIRST_EPOCH).collectionId(collectionId).dimension(DIMENSION);
         upsert.isBulk(BooleanType.FALSE);
         UpsertEncoder.PointsEncoder points = upsert.pointsCount(keys.length);
@@ -76,7 +76,10 @@ upsert.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
             scratch.putFloat(i * DIMENSION * Float.BYTES + Float.BYTES, (float) value, ByteOrder.LITTLE_ENDIAN);
             scratch.putBytes(vectorBytes + i * payload.length, payload);
         }
-        upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(scratch, 0, vectorBytes).putPayloads(scratch, vectorBytes, keys.length * payload.length);
+        upsert.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putVectors(scratch, 0, vectorBytes)
+                .putPayloads(scratch, vectorBytes, keys.length * payload.length);
         return upsert.limit();
     }
 
@@ -88,7 +91,7 @@ upsert.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
 
     int delete(MutableDirectBuffer buffer, int collectionId, long[] keys, long expectedVersion) {
         DeleteEncoder delete = new DeleteEncoder().wrapAndApplyHeader(buffer, 0, header);
-delete.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
+        delete.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
         delete.tableEpoch(ShardTable.FIRST_EPOCH).collectionId(collectionId);
         DeleteEncoder.PointsEncoder points = delete.pointsCount(keys.length);
         for (long key : keys) {
@@ -99,7 +102,11 @@ delete.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE);
 
     int get(MutableDirectBuffer buffer, int collectionId, long[] keys, Consistency consistency, long minPosition) {
         GetEncoder get = new GetEncoder().wrapAndApplyHeader(buffer, 0, header);
-get.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE).withPayload(BooleanType.TRUE).isOnlyVector(BooleanType.FALSE).maxBytes(0);
+        get.nameHash(RequestView.ANY_NAME)
+                .isChecked(BooleanType.FALSE)
+                .withPayload(BooleanType.TRUE)
+                .isOnlyVector(BooleanType.FALSE)
+                .maxBytes(0);
         get.minPosition(minPosition)
                 .collectionId(collectionId)
                 .consistency(consistency)
@@ -113,12 +120,15 @@ get.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE).withPayload(Bool
 
     int search(MutableDirectBuffer buffer, int collectionId, int k, Consistency consistency, long minPosition) {
         SearchEncoder search = new SearchEncoder().wrapAndApplyHeader(buffer, 0, header);
-search.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE).withPayload(BooleanType.FALSE);
+        search.nameHash(RequestView.ANY_NAME).isChecked(BooleanType.FALSE).withPayload(BooleanType.FALSE);
         search.minPosition(minPosition).collectionId(collectionId).k(k).consistency(consistency);
         scratch.putFloat(0, 1, ByteOrder.LITTLE_ENDIAN);
         scratch.putFloat(Float.BYTES, 1, ByteOrder.LITTLE_ENDIAN);
         search.exact(BooleanType.FALSE).ef(0).scoreLimit(Float.NaN);
-        search.putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(scratch, 0, DIMENSION * Float.BYTES);
+        search.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putFilter(new byte[0], 0, 0)
+                .putVector(scratch, 0, DIMENSION * Float.BYTES);
         return search.limit();
     }
 }

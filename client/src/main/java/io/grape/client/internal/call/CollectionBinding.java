@@ -1,7 +1,7 @@
 package io.grape.client.internal.call;
 
-import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.CollectionInfo;
+import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.routing.WriteCall;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionBinding {
 
     private static final long LAGGING_REPLICA_DELAY_NS = 2_000_000;
-private static final Set<ErrorCode> VECTOR_ERRORS = Set.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH);
+    private static final Set<ErrorCode> VECTOR_ERRORS = Set.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH);
     private static final Set<ErrorCode> SCHEMA_ERRORS = Set.of(
             ErrorCode.UNKNOWN_VECTOR,
             ErrorCode.DIMENSION_MISMATCH,
@@ -260,9 +260,12 @@ private static final Set<ErrorCode> VECTOR_ERRORS = Set.of(ErrorCode.UNKNOWN_VEC
                     result.complete(value);
                 } else if (failure instanceof GrapeException error && mayHaveMoved(error)) {
                     restartInBackground(() -> retarget(used, error, deadlineNs));
-} else if (failure instanceof UpdateException error && VECTOR_ERRORS.contains(error.code()) && error.hadNoEffect()) {
-// The operations fit the cached schema, so that may be stale.
-restartInBackground(() -> withNewSchema(used, error)); } else {
+                } else if (failure instanceof UpdateException error
+                        && VECTOR_ERRORS.contains(error.code())
+                        && error.hadNoEffect()) {
+                    // The operations fit the cached schema, so that may be stale.
+                    restartInBackground(() -> withNewSchema(used, error));
+                } else {
                     result.completeExceptionally(failure);
                 }
             });

@@ -1,53 +1,35 @@
 package io.grape.client.internal.call;
 
-import java.util.BitSet;
-import io.grape.model.log.SearchFilters;
-import io.grape.model.key.ShardKeySelector;
-import io.grape.model.schema.VectorSpec;
-import io.grape.model.Payloads;
-import io.grape.codecs.MessageLimits;
-import java.util.HashSet;
-import io.grape.model.update.Updates;
-import io.grape.model.update.Update;
-import io.grape.model.key.ShardKey;
-import io.grape.model.schema.VectorColumn;
-import io.grape.model.Point;
-import io.grape.client.internal.routing.Splitter;
-import java.util.Collection;
-import io.grape.client.callback.PointCursor;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
-import io.grape.client.collection.Position;
 import io.grape.client.internal.routing.ClientRequest;
-import io.grape.client.internal.routing.FutureReply;
-import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.internal.routing.Splitter;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.ShardKeySelector;
+import io.grape.model.log.SearchFilters;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
-import io.grape.model.query.VectorSelector;
-import io.grape.model.schema.Metric;
 import io.grape.model.schema.Sharding;
-import io.grape.model.stage.Ranking;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
 import io.grape.model.stage.Stage;
-import io.grape.model.stage.StageHit;
-import io.grape.model.stage.StagePlan;
-import io.grape.model.stage.StageResult;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,10 +46,10 @@ public record MessageChoice(RequestRouter router, CollectionInfo collection) {
     private static final int MAX_PAYLOAD_VALUES = MAX_PAYLOAD_BYTES / 2;
 
     /** Encodes one part of a write, whose operations fit the schema and take {@code bytes} in an {@code Update}. */
-ClientRequest write(List<Update> operations, BitSet shards, long bytes) {
-ClientRequest plain = plainWrite(operations, bytes);
-return plain != null ? plain : generalWrite(operations, shards, bytes);
-}
+    ClientRequest write(List<Update> operations, BitSet shards, long bytes) {
+        ClientRequest plain = plainWrite(operations, bytes);
+        return plain != null ? plain : generalWrite(operations, shards, bytes);
+    }
 
     /**
      * Encodes all operations, which take at most {@code bytes}, as one {@code Update}.
@@ -87,16 +69,20 @@ return plain != null ? plain : generalWrite(operations, shards, bytes);
         return router.request().update(collection, shards, operations, (int) bytes);
     }
 
-private @Nullable ClientRequest plainWrite(List<Update> operations, long bytes) {
+    private @Nullable ClientRequest plainWrite(List<Update> operations, long bytes) {
         Update operation = operations.getFirst();
         List<PointId> ids = Updates.ids(operation);
-        if (!router.allowsPlainMessages() || operations.size() > 1 || ids.isEmpty() || ids.size() > router.maxWritePoints()) {
+        if (!router.allowsPlainMessages()
+                || operations.size() > 1
+                || ids.isEmpty()
+                || ids.size() > router.maxWritePoints()) {
             return null;
         }
         ShardKey key = Updates.onlyShardKey(operation);
         ClientRequest request = switch (Updates.unkeyed(operation)) {
             case Update.Delete delete -> router.request().delete(collection, key, ids);
-            case Update.Upsert upsert when bytes <= MAX_PAYLOAD_BYTES || hasSimplePayloads(upsert) -> upsert(upsert, key);
+            case Update.Upsert upsert
+            when bytes <= MAX_PAYLOAD_BYTES || hasSimplePayloads(upsert) -> upsert(upsert, key);
             default -> null;
         };
         return request != null && request.view().length() <= router.maxEntryBytes() ? request : null;
@@ -106,11 +92,15 @@ private @Nullable ClientRequest plainWrite(List<Update> operations, long bytes) 
         List<Point> points = upsert.points();
         Set<String> names = points.getFirst().vectors().keySet();
         VectorColumn vector = onlyDenseVector(names);
-        boolean isUnconditional = upsert.mode() == Update.Mode.UPSERT && upsert.condition().isAll();
-        boolean isUniform = points.stream().allMatch(point -> point.vectors().keySet().equals(names));
+        boolean isUnconditional =
+                upsert.mode() == Update.Mode.UPSERT && upsert.condition().isAll();
+        boolean isUniform =
+                points.stream().allMatch(point -> point.vectors().keySet().equals(names));
         // An Update stores only the last value of a repeated id.
         boolean hasDistinctIds = new HashSet<>(Updates.ids(upsert)).size() == points.size();
-        return vector != null && isUnconditional && isUniform && hasDistinctIds ? router.request().upsert(collection, key, vector, points) : null;
+        return vector != null && isUnconditional && isUniform && hasDistinctIds
+                ? router.request().upsert(collection, key, vector, points)
+                : null;
     }
 
     /** The leader parses a plain message on its ingress thread, which large or intricate payloads occupy for too long. */
@@ -126,40 +116,63 @@ private @Nullable ClientRequest plainWrite(List<Update> operations, long bytes) 
     }
 
     /** Encodes the stages of one round trip, or returns null if they need a {@code Query}. */
-    @Nullable PlainRead plainRead(List<Stage> stages, ReadOptions options) {
+    @Nullable
+    PlainRead plainRead(List<Stage> stages, ReadOptions options) {
         if (!router.allowsPlainMessages() || stages.size() != 1 || !(stages.getFirst() instanceof Stage.Points stage)) {
             return null;
         }
         QueryRequest query = stage.request();
-        ShardKey key = query.shardKey() instanceof ShardKeySelector.Keys(List<ShardKey> keys) && keys.size() == 1 ? keys.getFirst() : null;
-        boolean fitsSharding = collection.schema().sharding() == Sharding.BY_KEY ? key != null : query.shardKey() == null;
+        ShardKey key = query.shardKey() instanceof ShardKeySelector.Keys(List<ShardKey> keys) && keys.size() == 1
+                ? keys.getFirst()
+                : null;
+        boolean fitsSharding =
+                collection.schema().sharding() == Sharding.BY_KEY ? key != null : query.shardKey() == null;
         PayloadSelector.Mode payload = query.withPayload().mode();
         boolean hasProjection = payload != PayloadSelector.Mode.ALL && payload != PayloadSelector.Mode.NONE;
         if (!fitsSharding || hasProjection || stage.groupBy() != null || stage.restriction() != null) {
             return null;
         }
         return switch (query.query()) {
-            case Query.Nearest(Vector.Dense(float[] vector), Query.Mmr mmr) when mmr == null && stage.prefetched().isEmpty() -> search(vector, query, key);
-            case Query.IdOrder order when stage.prefetched().size() == 1 && stage.from() == null -> get(stage.prefetched().getFirst().keySet(), query, key, options);
+            case Query.Nearest(Vector.Dense(float[] vector), Query.Mmr mmr)
+            when mmr == null && stage.prefetched().isEmpty() -> search(vector, query, key);
+            case Query.IdOrder order
+            when stage.prefetched().size() == 1 && stage.from() == null ->
+                get(stage.prefetched().getFirst().keySet(), query, key, options);
             default -> null;
         };
     }
 
     private @Nullable PlainRead search(float[] values, QueryRequest query, @Nullable ShardKey key) {
         VectorColumn vector = onlyDenseVector(List.of(query.using()));
-        if (vector == null || vector.spec().dimension() != values.length || query.limit() > MessageLimits.MAX_K || query.idfCorpus() != null || selectsVectors(query)) {
+        if (vector == null
+                || vector.spec().dimension() != values.length
+                || query.limit() > MessageLimits.MAX_K
+                || query.idfCorpus() != null
+                || selectsVectors(query)) {
             return null;
         }
         byte[] filter = SearchFilters.encode(query.filter());
-return filter == null ? null : PlainRead.search(router.request().search(collection, key, values, filter, query), key, query.scoreThreshold());
+        return filter == null
+                ? null
+                : PlainRead.search(
+                        router.request().search(collection, key, values, filter, query), key, query.scoreThreshold());
     }
 
     private @Nullable PlainRead get(Set<PointId> ids, QueryRequest query, @Nullable ShardKey key, ReadOptions options) {
-        VectorColumn vector = onlyDenseVector(query.withVectors().all()
-                ? collection.schema().columns().stream().map(VectorColumn::name).toList() : query.withVectors().names());
+        VectorColumn vector = onlyDenseVector(
+                query.withVectors().all()
+                        ? collection.schema().columns().stream()
+                                .map(VectorColumn::name)
+                                .toList()
+                        : query.withVectors().names());
         // With a stale shard table, asking only the owners would skip the group that the position belongs to.
-        boolean needsAllGroups = options.consistency().kind() == Consistency.Kind.AT_LEAST_POSITION && options.node() == RequestSlot.ANY_NODE;
-        if (needsAllGroups || !query.filter().isAll() || ids.isEmpty() || ids.size() > router.maxPoints() || (vector == null && selectsVectors(query))) {
+        boolean needsAllGroups = options.consistency().kind() == Consistency.Kind.AT_LEAST_POSITION
+                && options.node() == RequestSlot.ANY_NODE;
+        if (needsAllGroups
+                || !query.filter().isAll()
+                || ids.isEmpty()
+                || ids.size() > router.maxPoints()
+                || (vector == null && selectsVectors(query))) {
             return null;
         }
         return PlainRead.get(router.request().get(collection, key, vector, ids, query), key, vector);
@@ -171,7 +184,9 @@ return filter == null ? null : PlainRead.search(router.request().search(collecti
 
     /** Returns the vector if there is one name and it is that of a dense vector, or else null. */
     private @Nullable VectorColumn onlyDenseVector(Collection<String> names) {
-        VectorColumn vector = names.size() == 1 ? collection.schema().findColumn(names.iterator().next()) : null;
+        VectorColumn vector = names.size() == 1
+                ? collection.schema().findColumn(names.iterator().next())
+                : null;
         return vector != null && vector.spec().kind() == VectorSpec.Kind.DENSE ? vector : null;
     }
 }

@@ -1,33 +1,22 @@
 package io.grape.client.internal.call;
 
-import io.grape.model.key.StoredIds;
-import io.grape.model.key.ShardKey;
-import io.grape.codecs.sbe.SearchReplyDecoder;
-import io.grape.model.schema.VectorColumn;
-import io.grape.model.key.KeyedId;
 import io.grape.client.callback.PointCursor;
-import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
 import io.grape.client.collection.Position;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.FutureReply;
-import io.grape.client.internal.routing.ReplyDecoder;
-import io.grape.client.internal.routing.RequestRouter;
-import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
-import io.grape.model.query.PayloadSelector;
-import io.grape.model.query.Query;
-import io.grape.model.query.QueryRequest;
-import io.grape.model.query.VectorSelector;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
 import io.grape.model.schema.Metric;
-import io.grape.model.schema.Sharding;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.stage.Ranking;
-import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;
 import io.grape.model.stage.StageResult;
@@ -37,8 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,14 +57,16 @@ record PlainRead(ClientRequest request, FutureReply.Decoder<Map<Position, List<S
     static PlainRead get(ClientRequest request, @Nullable ShardKey key, @Nullable VectorColumn vector) {
         StoredIds ids = key == null ? null : new StoredIds(key);
         String name = vector == null ? Vector.DEFAULT_NAME : vector.name();
-        return new PlainRead(request, (frame, offset, positions) -> points(new PointCursor().wrap(frame, offset), ids, name));
+        return new PlainRead(
+                request, (frame, offset, positions) -> points(new PointCursor().wrap(frame, offset), ids, name));
     }
 
     private static StageResult hits(SearchReplyDecoder reply, @Nullable StoredIds key, @Nullable Float threshold) {
         List<StageHit> hits = new ArrayList<>();
         for (SearchReplyDecoder.HitsDecoder hit : reply.hits()) {
             PointId id = new PointId(hit.id().high(), hit.id().low());
-            byte[] payload = new byte[Objects.checkIndex(hit.payloadLength(), reply.buffer().capacity())];
+            byte[] payload = new byte
+                    [Objects.checkIndex(hit.payloadLength(), reply.buffer().capacity())];
             hits.add(hit(key, id, hit.version(), hit.score(), payload, Map.of()));
         }
         List<String> indexes = new ArrayList<>();
@@ -92,7 +81,8 @@ record PlainRead(ClientRequest request, FutureReply.Decoder<Map<Position, List<S
             hits.removeIf(hit -> Ranking.isAscending(metric) ? hit.score() >= threshold : hit.score() <= threshold);
         }
         boolean isExact = reply.exact() == BooleanType.TRUE;
-        var plan = new StagePlan(reply.strategy(), isExact, reply.matches(), indexes, reply.ef(), reply.scanned(), reply.visited());
+        var plan = new StagePlan(
+                reply.strategy(), isExact, reply.matches(), indexes, reply.ef(), reply.scanned(), reply.visited());
         return new StageResult.Points(hits, metric, null, plan);
     }
 
@@ -103,14 +93,23 @@ record PlainRead(ClientRequest request, FutureReply.Decoder<Map<Position, List<S
                 byte[] payload = new byte[cursor.payloadLength()];
                 cursor.copyPayload(payload);
                 float[] vector = new float[cursor.dimension()];
-                Map<String, Vector> vectors = cursor.copyVector(vector) == 0 ? Map.of() : Map.of(name, Vector.dense(vector));
+                Map<String, Vector> vectors =
+                        cursor.copyVector(vector) == 0 ? Map.of() : Map.of(name, Vector.dense(vector));
                 hits.add(hit(key, new PointId(cursor.idHigh(), cursor.id()), cursor.version(), 1, payload, vectors));
             }
         }
-        return Map.of(new Position(cursor.groupId(), cursor.index()), List.of(new StageResult.Points(hits, Metric.DOT, null, LOOKUP)));
+        return Map.of(
+                new Position(cursor.groupId(), cursor.index()),
+                List.of(new StageResult.Points(hits, Metric.DOT, null, LOOKUP)));
     }
 
-    private static StageHit hit(@Nullable StoredIds key, PointId id, long version, float score, byte[] payload, Map<String, Vector> vectors) {
+    private static StageHit hit(
+            @Nullable StoredIds key,
+            PointId id,
+            long version,
+            float score,
+            byte[] payload,
+            Map<String, Vector> vectors) {
         KeyedId keyedId = key == null ? null : new KeyedId(key.key(), id);
         return new StageHit(key == null ? id : key.of(id), version, score, null, payload, vectors, List.of(), keyedId);
     }

@@ -174,7 +174,8 @@ public final class QueryCall implements StageTransport {
     }
 
     /** Sends stages as a plain message without waiting, or returns null if they need a {@code Query}. */
-    @Nullable CompletableFuture<Map<Position, List<StageResult>>> trySendPlain(List<Stage> stages) {
+    @Nullable
+    CompletableFuture<Map<Position, List<StageResult>>> trySendPlain(List<Stage> stages) {
         PlainRead read = new MessageChoice(router, collection).plainRead(stages, options);
         return read == null ? null : call(read.request().toShards(shardsOf(stages)), read.decoder());
     }
@@ -228,13 +229,13 @@ public final class QueryCall implements StageTransport {
 
     private <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {
         checkDeadline();
-int length = request.view().length();
+        int length = request.view().length();
         if (length > largestRequestBytes) {
             // One request is in flight at a time: here, in the session's buffer and in the node.
             onAllocated(3L * (length - largestRequestBytes));
             largestRequestBytes = length;
         }
-request.continuation(!lastPositions.isEmpty())
+        request.continuation(!lastPositions.isEmpty())
                 .withNameHash(nameHash)
                 .readAt(options.consistency(), options.node());
         return router.withTimeout(deadlineNs - System.nanoTime()).call(request, decoder);

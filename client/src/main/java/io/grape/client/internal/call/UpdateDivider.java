@@ -1,39 +1,24 @@
 package io.grape.client.internal.call;
 
-import io.grape.client.internal.routing.Write.Part;
-import io.grape.client.collection.UpdateException.Part;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.routing.ClientRequest;
-import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.routing.Splitter;
-import io.grape.client.internal.routing.Write;
+import io.grape.client.internal.routing.Write.Part;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.MessageLimits;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
-import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.PointId;
-import io.grape.model.Vector;
 import io.grape.model.log.BatchHeap;
 import io.grape.model.log.UpdateBatches;
-import io.grape.model.strict.SourceRequest;
-import io.grape.model.strict.StrictRules;
-import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
 import io.grape.model.update.Updates;
-import io.grape.model.update.WriteFilters;
-import io.grape.model.update.WriteVectors;
-import io.grape.shards.ShardTable;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +75,8 @@ final class UpdateDivider {
                 : splitter.byOwner(collection.id(), KeyedWrites.routingIds(operation));
     }
 
-/** Returns parts of limited size for each group. */
-List<Part> inParts() {
+    /** Returns parts of limited size for each group. */
+    List<Part> inParts() {
         Map<Integer, List<Draft>> drafts = new TreeMap<>();
         operations.forEach(operation -> divide(operation, drafts));
         List<Part> parts = new ArrayList<>();
@@ -155,7 +140,8 @@ List<Part> inParts() {
 
     private Part encode(int group, Draft draft) {
         UpdateWrite contents = new UpdateWrite(collection, List.copyOf(draft.operations), draft.shards);
-ClientRequest request = new MessageChoice(splitter.router(), collection).write(draft.operations, draft.shards, draft.bytes);
+        ClientRequest request =
+                new MessageChoice(splitter.router(), collection).write(draft.operations, draft.shards, draft.bytes);
         return new Part(request.toGroup(group), draft.shards, contents);
     }
 }

@@ -1,39 +1,24 @@
 package io.grape.client.internal.call;
 
-import io.grape.client.collection.UpdateException.Part;
 import io.grape.client.collection.CollectionInfo;
-import io.grape.client.internal.routing.ClientRequest;
-import io.grape.client.internal.routing.RequestRouter;
+import io.grape.client.collection.UpdateException.Part;
 import io.grape.client.internal.routing.Splitter;
 import io.grape.client.internal.routing.Write;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.UpdateDecoder;
-import io.grape.model.Payloads;
-import io.grape.model.Point;
 import io.grape.model.PointId;
-import io.grape.model.Vector;
-import io.grape.model.log.BatchHeap;
 import io.grape.model.log.UpdateBatches;
 import io.grape.model.strict.SourceRequest;
 import io.grape.model.strict.StrictRules;
-import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
 import io.grape.model.update.Updates;
 import io.grape.model.update.WriteFilters;
 import io.grape.model.update.WriteVectors;
 import io.grape.shards.ShardTable;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The operations of one update. They stay whole if they {@linkplain #sharesOneGroup share a group} and fit a log entry.
@@ -42,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param scope the shards to which operations by filter apply
  */
 public record UpdateWrite(CollectionInfo collection, List<Update> operations, BitSet scope) implements Write {
-
 
     /** Returns a write to all shards, or throws {@link GrapeException} if an operation does not fit the schema. */
     public static UpdateWrite of(CollectionInfo collection, List<Update> operations, ShardTable table) {
@@ -103,15 +87,4 @@ public record UpdateWrite(CollectionInfo collection, List<Update> operations, Bi
         return operations.stream().noneMatch(UpdateDivider::concernsAllShards)
                 && ids.distinct().limit(2).count() <= 1;
     }
-
-
-
-
-
-
-
-
-
-
-
 }

@@ -1,8 +1,8 @@
 package io.grape.client.internal.gather;
 
-import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import java.nio.ByteOrder;

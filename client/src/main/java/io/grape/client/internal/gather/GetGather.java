@@ -1,8 +1,8 @@
 package io.grape.client.internal.gather;
 
 import io.grape.codecs.sbe.GetReplyDecoder.PointsDecoder;
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.client.internal.session.ReplyHandler;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
@@ -117,7 +117,10 @@ public final class GetGather extends Gather {
             Part part = parts.get(partOfPoint.getInt(i));
             GetReplyDecoder.PointsDecoder point =
                     Objects.requireNonNull(part.points).next();
-            out.next().version(point.version()).payloadLength(point.payloadLength()).hasVector(point.hasVector());
+            out.next()
+                    .version(point.version())
+                    .payloadLength(point.payloadLength())
+                    .hasVector(point.hasVector());
             out.id().high(point.id().high()).low(point.id().low());
             if (point.hasVector() == BooleanType.TRUE) {
                 frame.putBytes(vectors, part.frame, part.vectorOffset, part.vectorBytes);

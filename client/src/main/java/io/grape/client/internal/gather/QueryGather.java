@@ -1,10 +1,10 @@
 package io.grape.client.internal.gather;
 
-import io.grape.codecs.Operation;
-import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.client.internal.session.ReplyHandler;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
+import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import java.util.BitSet;
@@ -52,25 +52,27 @@ public final class QueryGather extends CoveringGather {
 
     @Override
     void merge(int part, DirectBuffer buffer, int offset) {
-int end = replyTemplateId == SearchReplyDecoder.TEMPLATE_ID ? addSearchReply(buffer, offset) : addQueryReply(buffer, offset);
-frames.putBytes(length, buffer, offset, end - offset);
-length += end - offset;
-}
+        int end = replyTemplateId == SearchReplyDecoder.TEMPLATE_ID
+                ? addSearchReply(buffer, offset)
+                : addQueryReply(buffer, offset);
+        frames.putBytes(length, buffer, offset, end - offset);
+        length += end - offset;
+    }
 
-private int addSearchReply(DirectBuffer buffer, int offset) {
-var reply = new SearchReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-addCoverage(reply);
-return reply.sbeSkip().limit();
-}
+    private int addSearchReply(DirectBuffer buffer, int offset) {
+        var reply = new SearchReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+        addCoverage(reply);
+        return reply.sbeSkip().limit();
+    }
 
-private int addQueryReply(DirectBuffer buffer, int offset) {
-var reply = new QueryReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
+    private int addQueryReply(DirectBuffer buffer, int offset) {
+        var reply = new QueryReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         groupId = reply.groupId();
         index = reply.index();
         addCoverage(reply.shardCount(), reply.shardsHash());
         addSealedShards(
                 buffer, reply.limit() + QueryReplyDecoder.sealedShardsHeaderLength(), reply.sealedShardsLength());
-return reply.sbeSkip().limit();
+        return reply.sbeSkip().limit();
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class SearchGather extends CoveringGather {
 
     @Override
     void merge(int part, DirectBuffer buffer, int offset) {
-addCoverage(reply.wrapAndApplyHeader(buffer, offset, header));
+        addCoverage(reply.wrapAndApplyHeader(buffer, offset, header));
         scanned += reply.scanned();
         exact &= reply.exact() != BooleanType.FALSE;
         ef = Math.max(ef, reply.ef());
@@ -91,8 +91,8 @@ addCoverage(reply.wrapAndApplyHeader(buffer, offset, header));
             hits.id().high(best.idHigh()).low(best.idLow());
         }
         merged.indexesCount(0);
-merged.putSealedShards(frame, 0, 0).putPayloads(frame, 0, 0);
-merged.putMetric(frame, 0, 0).putStrategy(frame, 0, 0);
+        merged.putSealedShards(frame, 0, 0).putPayloads(frame, 0, 0);
+        merged.putMetric(frame, 0, 0).putStrategy(frame, 0, 0);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + merged.encodedLength();
         target.onReply(SearchReplyDecoder.TEMPLATE_ID, frame, 0, length);
     }

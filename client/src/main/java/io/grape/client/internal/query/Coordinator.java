@@ -78,7 +78,7 @@ public final class Coordinator {
 
     /** Returns the only stage of a search for a given vector, or null for any other query. */
     public static @Nullable Stage onlyStage(QueryRequest given, @Nullable ShardKeySelector defaultKeys) {
-QueryRequest request = given.shardKey() == null ? given.shardKey(defaultKeys) : given;
+        QueryRequest request = given.shardKey() == null ? given.shardKey(defaultKeys) : given;
         boolean isSearch = request.query() instanceof Query.Nearest nearest
                 && nearest.vector() instanceof Vector
                 && nearest.mmr() == null;
@@ -89,7 +89,7 @@ QueryRequest request = given.shardKey() == null ? given.shardKey(defaultKeys) : 
 
     /** Returns the only stage of a retrieval, or null if it has no ids or more than a search can return. */
     public static @Nullable Stage onlyStage(RetrieveRequest given, @Nullable ShardKeySelector defaultKeys) {
-RetrieveRequest request = given.shardKey() == null ? given.shardKey(defaultKeys) : given;
+        RetrieveRequest request = given.shardKey() == null ? given.shardKey(defaultKeys) : given;
         List<PointId> ids = request.ids();
         return ids.isEmpty() || ids.size() > MessageLimits.MAX_K ? null : StageRunner.lookup(ids, request);
     }

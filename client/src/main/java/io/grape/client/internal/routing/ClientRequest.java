@@ -1,8 +1,7 @@
 package io.grape.client.internal.routing;
 
-import io.grape.model.key.ShardKey;
-import io.grape.model.schema.VectorColumn;
 import static io.grape.client.internal.routing.PlainEncoder.flag;
+
 import io.grape.client.bulk.EncodedRow;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.callback.SearchOptions;
@@ -22,19 +21,14 @@ import io.grape.codecs.sbe.ChangePinEncoder;
 import io.grape.codecs.sbe.ChangePlacementEncoder;
 import io.grape.codecs.sbe.CompactCollectionEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
-import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.DropCollectionEncoder;
 import io.grape.codecs.sbe.ExportPinnedRowsEncoder;
 import io.grape.codecs.sbe.ExportRowsEncoder;
-import io.grape.codecs.sbe.GetEncoder;
-import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
 import io.grape.codecs.sbe.ImportRowsEncoder;
 import io.grape.codecs.sbe.JoinClusterEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.MoveShardEncoder;
-import io.grape.codecs.sbe.SearchEncoder;
-import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.codecs.sbe.PinAction;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
@@ -45,28 +39,24 @@ import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RebuildCollectionEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
-import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.UpdateAliasesEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
-import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.Point;
 import io.grape.model.PointId;
-import io.grape.model.Vector;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.key.ShardKey;
 import io.grape.model.log.UpdateBatches;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.grape.platform.HotPath;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -89,11 +79,10 @@ public final class ClientRequest {
     /** The {@link #groupId} of a request that is routed by its descriptor. */
     static final int NO_GROUP = Integer.MIN_VALUE;
 
-
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
     private final RequestView view = new RequestView();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-private final PlainEncoder plain = new PlainEncoder(buffer);
+    private final PlainEncoder plain = new PlainEncoder(buffer);
 
     private boolean isBulk;
     private boolean isContinuation;
@@ -126,7 +115,8 @@ private final PlainEncoder plain = new PlainEncoder(buffer);
     }
 
     /** Encodes points whose only vector is the given dense one. */
-    public ClientRequest upsert(CollectionInfo collection, @Nullable ShardKey key, VectorColumn vector, List<Point> points) {
+    public ClientRequest upsert(
+            CollectionInfo collection, @Nullable ShardKey key, VectorColumn vector, List<Point> points) {
         return finishEncoding(plain.upsert(key, vector, points, isBulk)).inCollection(collection);
     }
 
@@ -147,7 +137,12 @@ private final PlainEncoder plain = new PlainEncoder(buffer);
     }
 
     /** Encodes a read of what a query selects, which includes at most the given vector. */
-    public ClientRequest get(CollectionInfo collection, @Nullable ShardKey key, @Nullable VectorColumn vector, Set<PointId> ids, QueryRequest query) {
+    public ClientRequest get(
+            CollectionInfo collection,
+            @Nullable ShardKey key,
+            @Nullable VectorColumn vector,
+            Set<PointId> ids,
+            QueryRequest query) {
         return finishEncoding(plain.get(key, vector, ids, query)).inCollection(collection);
     }
 
@@ -157,13 +152,10 @@ private final PlainEncoder plain = new PlainEncoder(buffer);
         return finishEncoding(plain.search(query, k, options)).inCollection(collection);
     }
 
-    public ClientRequest search(CollectionInfo collection, @Nullable ShardKey key, float[] vector, byte[] filter, QueryRequest query) {
+    public ClientRequest search(
+            CollectionInfo collection, @Nullable ShardKey key, float[] vector, byte[] filter, QueryRequest query) {
         return finishEncoding(plain.search(key, vector, filter, query)).inCollection(collection);
     }
-
-
-
-
 
     /** Encodes operations that take at most {@code maxBytes}. */
     public ClientRequest update(CollectionInfo collection, BitSet shards, List<Update> operations, int maxBytes) {
@@ -179,10 +171,6 @@ private final PlainEncoder plain = new PlainEncoder(buffer);
         int length = UpdateBatches.write(operations, buffer, body);
         return finishEncoding(plain.putDataLength(encoder.limit(), length)).inCollection(collection);
     }
-
-
-
-
 
     public ClientRequest query(CollectionInfo collection, byte[] stages) {
         var encoder = new QueryEncoder().wrapAndApplyHeader(buffer, 0, header);
@@ -437,8 +425,6 @@ private final PlainEncoder plain = new PlainEncoder(buffer);
         return view.length();
     }
 
-
-
     /** Completes the frame and resets the routing arguments. */
     @HotPath
     private ClientRequest finishEncoding(int length) {
@@ -456,10 +442,6 @@ private final PlainEncoder plain = new PlainEncoder(buffer);
         RequestFields.putInt(buffer, RequestField.COLLECTION_ID, info.id());
         return this;
     }
-
-
-
-
 
     private static io.grape.codecs.sbe.Consistency encode(Consistency consistency) {
         return switch (consistency.kind()) {

@@ -1,78 +1,32 @@
 package io.grape.client.internal.routing;
 
-import java.util.ArrayList;
-import io.grape.model.key.ShardKey;
-import io.grape.model.schema.VectorColumn;
-import io.grape.model.query.PayloadSelector;
-import io.grape.model.json.FilterCodec;
-import io.grape.client.bulk.EncodedRow;
 import io.grape.client.bulk.PointBatch;
 import io.grape.client.callback.SearchOptions;
-import io.grape.client.collection.CollectionInfo;
-import io.grape.client.collection.Consistency;
-import io.grape.client.collection.Position;
-import io.grape.client.internal.session.RequestFields;
-import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.Operation;
-import io.grape.codecs.PublishRequest;
-import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
-import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.ChangeNodeEncoder;
-import io.grape.codecs.sbe.ChangePinEncoder;
-import io.grape.codecs.sbe.ChangePlacementEncoder;
-import io.grape.codecs.sbe.CompactCollectionEncoder;
-import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
-import io.grape.codecs.sbe.DropCollectionEncoder;
-import io.grape.codecs.sbe.ExportPinnedRowsEncoder;
-import io.grape.codecs.sbe.ExportRowsEncoder;
 import io.grape.codecs.sbe.GetEncoder;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
-import io.grape.codecs.sbe.ImportRowsEncoder;
-import io.grape.codecs.sbe.JoinClusterEncoder;
-import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.MoveShardEncoder;
-import io.grape.codecs.sbe.PinAction;
-import io.grape.codecs.sbe.PlacementOperation;
-import io.grape.codecs.sbe.PlacementQueryEncoder;
-import io.grape.codecs.sbe.PublishCollectionEncoder;
-import io.grape.codecs.sbe.QueryEncoder;
-import io.grape.codecs.sbe.ReadChangesEncoder;
-import io.grape.codecs.sbe.RebalanceOperation;
-import io.grape.codecs.sbe.RebalanceRequestEncoder;
-import io.grape.codecs.sbe.RebuildCollectionEncoder;
-import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
-import io.grape.codecs.sbe.StatusEncoder;
-import io.grape.codecs.sbe.UpdateAliasesEncoder;
-import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
-import io.grape.model.json.CatalogCodec;
-import io.grape.model.json.SchemaCodec;
-import io.grape.model.json.Trees;
-import io.grape.model.json.UpdateBatches;
+import io.grape.model.key.ShardKey;
+import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
-import io.grape.model.schema.AliasAction;
-import io.grape.model.schema.CollectionSchema;
-import io.grape.model.schema.SchemaChange;
-import io.grape.model.update.Update;
+import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Updates;
 import io.grape.platform.HotPath;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.Arrays;
-import java.util.BitSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -104,8 +58,11 @@ final class PlainEncoder {
     @HotPath
     int upsert(PointBatch batch, int @Nullable [] positions, boolean isBulk) {
         int count = positions == null ? batch.size() : positions.length;
-        upsert.wrapAndApplyHeader(buffer, 0, header).isChecked(BooleanType.FALSE).isBulk(flag(isBulk));
-        UpsertEncoder.PointsEncoder entries = upsert.dimension(batch.dimension()).pointsCount(count);
+        upsert.wrapAndApplyHeader(buffer, 0, header)
+                .isChecked(BooleanType.FALSE)
+                .isBulk(flag(isBulk));
+        UpsertEncoder.PointsEncoder entries =
+                upsert.dimension(batch.dimension()).pointsCount(count);
         for (int i = 0; i < count; i++) {
             int point = positions == null ? i : positions[i];
             entries.next().id().high(batch.idHigh(point)).low(batch.id(point));
@@ -134,9 +91,13 @@ final class PlainEncoder {
             entries.payloadLength(payloads.getLast().length).expectedVersion(PointBatch.ANY_VERSION);
         }
         byte[] keyBytes = bytesOf(key);
-        int vectors = upsert.putShardKey(keyBytes, 0, keyBytes.length).vectorName(vector.name()).limit();
+        int vectors = upsert.putShardKey(keyBytes, 0, keyBytes.length)
+                .vectorName(vector.name())
+                .limit();
         int payloadsOffset = putDataLength(vectors, points.size() * dimension * Float.BYTES);
-        int end = putDataLength(payloadsOffset, payloads.stream().mapToInt(payload -> payload.length).sum());
+        int end = putDataLength(
+                payloadsOffset,
+                payloads.stream().mapToInt(payload -> payload.length).sum());
         int offset = vectors + Integer.BYTES;
         for (Point point : points) {
             var dense = (Vector.Dense) Objects.requireNonNull(point.vectors().get(vector.name()));
@@ -227,9 +188,9 @@ final class PlainEncoder {
         return flag(query.withPayload().mode() == PayloadSelector.Mode.ALL);
     }
 
-/** Copies the encoded request with only the points that one group owns, and returns the length of the copy. */
-@HotPath
-int writePoints(RequestView view, MutableDirectBuffer out, int group, int[] owners) {
+    /** Copies the encoded request with only the points that one group owns, and returns the length of the copy. */
+    @HotPath
+    int writePoints(RequestView view, MutableDirectBuffer out, int group, int[] owners) {
         int groupHeader = MessageHeaderEncoder.ENCODED_LENGTH
                 + buffer.getChar(MessageHeaderEncoder.blockLengthEncodingOffset(), ORDER);
         int entryLength = buffer.getChar(groupHeader + GroupSizeEncodingEncoder.blockLengthEncodingOffset(), ORDER);
@@ -241,13 +202,19 @@ int writePoints(RequestView view, MutableDirectBuffer out, int group, int[] owne
 
         int from = entries + view.pointCount() * entryLength;
         if (view.operation() == Operation.UPSERT) {
-int vectorName = from + Integer.BYTES + buffer.getInt(from, ORDER);
-int keyAndNameLength = vectorName + Integer.BYTES + buffer.getInt(vectorName, ORDER) - from;
-out.putBytes(end, buffer, from, keyAndNameLength);
-from += keyAndNameLength;
-int vectors = end + keyAndNameLength + Integer.BYTES;
-            end = copyOwned(view.pointCount(),
-                    from + Integer.BYTES, out, vectors, group, owners, buffer.getInt(from, ORDER) / view.pointCount());
+            int vectorName = from + Integer.BYTES + buffer.getInt(from, ORDER);
+            int keyAndNameLength = vectorName + Integer.BYTES + buffer.getInt(vectorName, ORDER) - from;
+            out.putBytes(end, buffer, from, keyAndNameLength);
+            from += keyAndNameLength;
+            int vectors = end + keyAndNameLength + Integer.BYTES;
+            end = copyOwned(
+                    view.pointCount(),
+                    from + Integer.BYTES,
+                    out,
+                    vectors,
+                    group,
+                    owners,
+                    buffer.getInt(from, ORDER) / view.pointCount());
             out.putInt(vectors - Integer.BYTES, end - vectors, ORDER);
             from += 2 * Integer.BYTES + buffer.getInt(from, ORDER);
 
@@ -271,8 +238,9 @@ int vectors = end + keyAndNameLength + Integer.BYTES;
 
     /** Copies the group's share of consecutive values, one per point, and returns the end offset in {@code out}. */
     @HotPath
-    private int copyOwned(int count, int from, MutableDirectBuffer out, int to, int group, int[] owners, int valueLength) {
-for (int point = 0; point < count; point++) {
+    private int copyOwned(
+            int count, int from, MutableDirectBuffer out, int to, int group, int[] owners, int valueLength) {
+        for (int point = 0; point < count; point++) {
             if (owners[point] == group) {
                 out.putBytes(to, buffer, from + point * valueLength, valueLength);
                 to += valueLength;
@@ -302,5 +270,4 @@ for (int point = 0; point < count; point++) {
     static BooleanType flag(boolean value) {
         return value ? BooleanType.TRUE : BooleanType.FALSE;
     }
-
 }

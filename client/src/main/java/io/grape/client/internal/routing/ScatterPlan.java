@@ -87,13 +87,14 @@ final class ScatterPlan {
         selected.clear();
         BitSet shards = request.readShards();
         Operation.Routing routing = request.operation().routing();
-if (shards != null && routing == Operation.Routing.ALL_SHARDS) { shards.stream().map(table::groupOf).forEach(selected::set);
+        if (shards != null && routing == Operation.Routing.ALL_SHARDS) {
+            shards.stream().map(table::groupOf).forEach(selected::set);
             // With a stale shard table, asking only the owners would skip the group that a position belongs to.
             request.consistency().positions().forEach(position -> selected.set(position.groupId()));
             selected.clear(RequestRouter.METADATA_GROUP);
             return;
         }
-switch (routing) {
+        switch (routing) {
             case BY_POINT -> {
                 int points = request.view().pointCount();
                 if (owners.length < points) {
@@ -101,7 +102,9 @@ switch (routing) {
                 }
                 for (int point = 0; point < points; point++) {
                     // Under a shard key, the request names the one shard of all its points.
-owners[point] = shards == null ? SlotRouter.ownerOf(request.view(), point, table) : table.groupOf(shards.nextSetBit(0));
+                    owners[point] = shards == null
+                            ? SlotRouter.ownerOf(request.view(), point, table)
+                            : table.groupOf(shards.nextSetBit(0));
                     selected.set(owners[point]);
                 }
             }
@@ -122,9 +125,9 @@ owners[point] = shards == null ? SlotRouter.ownerOf(request.view(), point, table
     private Gather gather(ClientRequest request, ShardTable table) {
         boolean isLinearizable = request.consistency().kind() == Consistency.Kind.LINEARIZABLE;
         Operation operation = request.operation();
-// The query coordinator merges its searches itself, with their payloads and plans.
-boolean isCoordinated = operation == Operation.SEARCH && request.view().isChecked();
-return switch (isCoordinated ? Operation.Merge.CONCATENATE : operation.merge()) {
+        // The query coordinator merges its searches itself, with their payloads and plans.
+        boolean isCoordinated = operation == Operation.SEARCH && request.view().isChecked();
+        return switch (isCoordinated ? Operation.Merge.CONCATENATE : operation.merge()) {
             case SUM -> writes.reset(partCount);
             case SUM_PER_COLLECTION -> new CollectionsGather(target, partCount);
             case REQUEST_ORDER -> gets.reset(owners, request.view().pointCount(), groups, partCount);
@@ -132,7 +135,8 @@ return switch (isCoordinated ? Operation.Merge.CONCATENATE : operation.merge()) 
                 int k = request.view().decode(search).k();
                 yield searches.reset(table, partCount, k, isAscending(request), isLinearizable);
             }
-            case CONCATENATE -> new QueryGather(target, operation, table, partCount, isLinearizable).within(request.readShards());
+            case CONCATENATE ->
+                new QueryGather(target, operation, table, partCount, isLinearizable).within(request.readShards());
             case NONE -> throw new IllegalStateException(request.operation() + " has no merge rule");
         };
     }

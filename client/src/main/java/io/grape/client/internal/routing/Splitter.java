@@ -58,7 +58,6 @@ public final class Splitter {
         return router;
     }
 
-
     /** Returns whether one data group owns every shard. */
     public boolean hasOneGroup() {
         return table.soleOwner() != ShardTable.MULTIPLE_OWNERS;

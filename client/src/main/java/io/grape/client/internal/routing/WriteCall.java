@@ -208,7 +208,7 @@ public final class WriteCall {
                 endLane();
             } else if (router.mayReroute(code, true, deadlineNs)) {
                 // The session has requested a newer shard table and allowed some time for it to arrive.
-splitAgain();
+                splitAgain();
             } else {
                 fail(new GrapeException(code, message));
             }

@@ -4,7 +4,6 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.platform.HotPath;

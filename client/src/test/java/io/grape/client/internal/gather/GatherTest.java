@@ -92,7 +92,10 @@ class GatherTest {
             new UnsafeBuffer(sealed).putShort(2 * i, (short) sealedShards[i], ByteOrder.LITTLE_ENDIAN);
         }
         reply.indexesCount(0);
-reply.putSealedShards(sealed, 0, sealed.length).putPayloads(new byte[0], 0, 0).metric("DOT").strategy("graph");
+        reply.putSealedShards(sealed, 0, sealed.length)
+                .putPayloads(new byte[0], 0, 0)
+                .metric("DOT")
+                .strategy("graph");
         byte[] frame = new byte[reply.limit()];
         buffer.getBytes(0, frame);
         return frame;

@@ -62,8 +62,8 @@ class PointBatchProperty {
         }
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         upsert.skipShardKey();
-upsert.skipVectorName();
-assertThat(upsert.vectorsLength()).isEqualTo(points * dimension * Float.BYTES);
+        upsert.skipVectorName();
+        assertThat(upsert.vectorsLength()).isEqualTo(points * dimension * Float.BYTES);
         upsert.getVectors(bytes, 0, upsert.vectorsLength());
         for (int p = 0; p < points; p++) {
             assertThat(payloadLengths[p]).isEqualTo(payloads[p].length);

@@ -26,8 +26,9 @@ class SearchOptionsTest {
         assertThat(sent.ef()).isEqualTo(77);
         assertThat(sent.scoreLimit()).isEqualTo(0.5f);
         assertThat(sent.k()).isEqualTo(3);
-        assertThat(sent.skipShardKey() + sent.skipVectorName() + sent.skipFilter()).isZero();
-assertThat(sent.skipVector()).isEqualTo(8);
+        assertThat(sent.skipShardKey() + sent.skipVectorName() + sent.skipFilter())
+                .isZero();
+        assertThat(sent.skipVector()).isEqualTo(8);
     }
 
     @Test

@@ -134,7 +134,10 @@ class AllocationTest {
             RequestSlot slot = pool.acquire(0);
             upsert.wrapAndApplyHeader(slot.buffer(), 0, header).collectionId(1).dimension(1);
             upsert.pointsCount(0);
-            upsert.putShardKey(network.reply, 0, 0).putVectorName(network.reply, 0, 0).putVectors(network.reply, 0, 0).putPayloads(network.reply, 0, 0);
+            upsert.putShardKey(network.reply, 0, 0)
+                    .putVectorName(network.reply, 0, 0)
+                    .putVectors(network.reply, 0, 0)
+                    .putPayloads(network.reply, 0, 0);
             slot.init(upsert.limit(), true, RequestSlot.LEADER, counter, nowNs + 1_000_000_000);
             submissions.offer(slot);
             for (int cycle = 0; cycle < 4; cycle++) {

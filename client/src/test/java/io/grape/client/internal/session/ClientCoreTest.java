@@ -63,7 +63,10 @@ class ClientCoreTest {
                 .id()
                 .high(0)
                 .low(id);
-        upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(new byte[] {1, 2, 3, 4}, 0, 4).putPayloads(new byte[0], 0, 0);
+        upsert.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putVectors(new byte[] {1, 2, 3, 4}, 0, 4)
+                .putPayloads(new byte[0], 0, 0);
         SimulatedClient.Outcome outcome = new SimulatedClient.Outcome();
         outcome.onOutcome = () -> cluster.completedSequences.add(slot.sequence);
         core.submit(slot, upsert.limit(), true, RequestSlot.LEADER, outcome, SECOND_NS);

@@ -137,9 +137,7 @@ class RequestTrackerTest {
         var header = new MessageHeaderDecoder();
         new UpsertEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         RequestFields.exemptFromIndexingBackpressure(buffer);
-        assertThat(new UpsertDecoder()
-                        .wrapAndApplyHeader(buffer, 0, header)
-                        .isBulk())
+        assertThat(new UpsertDecoder().wrapAndApplyHeader(buffer, 0, header).isBulk())
                 .isEqualTo(BooleanType.TRUE);
 
         new UpdateEncoder()

@@ -111,7 +111,10 @@ final class SimulatedClient {
                 .high(0)
                 .low(id);
         upsert.nameHash(0).isChecked(BooleanType.FALSE);
-upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(new byte[] {1, 2, 3, 4}, 0, 4).putPayloads(new byte[0], 0, 0);
+        upsert.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putVectors(new byte[] {1, 2, 3, 4}, 0, 4)
+                .putPayloads(new byte[0], 0, 0);
         Outcome outcome = new Outcome();
         submit(slot, upsert.limit(), true, RequestSlot.LEADER, outcome, timeoutNs);
         return outcome;
@@ -128,7 +131,10 @@ upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(new byte[] {1, 2
         search.minPosition(0).collectionId(1).k(1).consistency(io.grape.codecs.sbe.Consistency.LINEARIZABLE);
         search.exact(BooleanType.FALSE).ef(0).scoreLimit(Float.NaN);
         search.nameHash(0).isChecked(BooleanType.FALSE).withPayload(BooleanType.FALSE);
-search.putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(new byte[] {1, 2, 3, 4}, 0, 4);
+        search.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putFilter(new byte[0], 0, 0)
+                .putVector(new byte[] {1, 2, 3, 4}, 0, 4);
         Outcome outcome = new Outcome();
         submit(slot, search.limit(), false, target, outcome, timeoutNs);
         return outcome;

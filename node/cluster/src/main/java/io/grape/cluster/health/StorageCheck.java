@@ -4,7 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.health.Problem;
 import io.grape.shards.health.Problem.Kind;
-import io.grape.store.apply.StorageAdmission;
+import io.grape.store.admission.StorageAdmission;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.catalog.Collection;
 import io.grape.store.config.NodeLimits;

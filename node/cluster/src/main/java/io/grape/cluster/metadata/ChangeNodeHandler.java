@@ -4,16 +4,16 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.state.WriteHandler;
-import io.grape.store.state.WriteLimits;
 
 /** Adds or removes a node. */
 final class ChangeNodeHandler implements WriteHandler<MetadataStateMachine> {
     private final ChangeNodeDecoder change = new ChangeNodeDecoder();
 
     @Override
-    public ErrorCode validate(RequestView request, MetadataStateMachine state, WriteLimits limits) {
+    public ErrorCode validate(RequestView request, MetadataStateMachine state, NodeLimits limits) {
         String endpoint = request.decode(change).endpoint();
         ErrorCode code = state.cluster().validateNode(change.nodeId(), endpoint);
         return code == ErrorCode.OK

@@ -18,10 +18,8 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.shards.ShardHash;
 import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.MigrationLimits;
-import io.grape.store.admission.WriteValidator;
-import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.admission.TestAdmission;
 import io.grape.store.catalog.CatalogEntry;
-import io.grape.store.config.NodeLimits;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Requests;
 import io.grape.store.state.StateMachine;
@@ -209,7 +207,7 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     void shardWrittenFasterThanItIsCopiedSlowsItsWriters() {
         start(1_000);
         var ids = ids(Integer.MAX_VALUE).iterator();
-        var validator = new WriteValidator(NodeLimits.defaults(), 0, DiskSpaceMonitor.UNLIMITED);
+        var validator = new TestAdmission(0);
         Requests probe = new Requests().delete(1, 1, 1, ids(1).sum());
         RequestView request = new RequestView();
         int wait = 0;

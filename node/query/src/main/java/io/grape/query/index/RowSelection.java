@@ -1,12 +1,12 @@
 package io.grape.query.index;
 
-import io.grape.model.stage.StagePlan;
-import java.util.Locale;
-import io.grape.vectors.query.Hits;
 import io.grape.model.filter.Filter;
+import io.grape.model.stage.StagePlan;
 import io.grape.query.filter.CompiledFilter;
+import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowFilter;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -101,7 +101,8 @@ public final class RowSelection implements RowFilter {
     /** Describes a dense search of these rows. Call it before the view's next search. */
     public StagePlan planOf(Hits hits) {
         String strategy = hits.strategy().name().toLowerCase(Locale.ROOT);
-        return new StagePlan(strategy, hits.isExact(), estimate(), indexes, hits.ef(), hits.scannedRows(), hits.visitedRows());
+        return new StagePlan(
+                strategy, hits.isExact(), estimate(), indexes, hits.ef(), hits.scannedRows(), hits.visitedRows());
     }
 
     /** Returns a new superset of the matches without reading any row. It may include rows that are not live. */

@@ -1,15 +1,15 @@
 package io.grape.query.trace;
 
-import io.grape.model.stage.StagePlan;
-import org.jspecify.annotations.Nullable;
 import io.grape.model.filter.Filter;
 import io.grape.model.stage.Stage;
+import io.grape.model.stage.StagePlan;
 import io.grape.model.stage.StageResult;
 import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats plans for the log, on one line of bounded length. A plan has field names and counts, but never an id, a vector
@@ -44,7 +44,9 @@ public final class PlanText {
 
     /** Describes a plain search in the same way, given its plan if it has finished. */
     public static String ofSearch(int limit, Filter filter, @Nullable StagePlan plan) {
-        return printable("Nearest limit=" + limit + describe(List.of(filter)) + ": " + (plan == null ? "unfinished" : plan), MAX_STAGE_CHARS);
+        return printable(
+                "Nearest limit=" + limit + describe(List.of(filter)) + ": " + (plan == null ? "unfinished" : plan),
+                MAX_STAGE_CHARS);
     }
 
     /** Describes a write by filter, given the indexes that it used and the number of rows that they left to test. */

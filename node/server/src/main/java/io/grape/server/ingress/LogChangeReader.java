@@ -1,8 +1,6 @@
 package io.grape.server.ingress;
 
 import io.grape.codecs.Operation;
-import io.grape.store.ownership.ListedPoints;
-import io.grape.store.apply.VersionHistory;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
@@ -14,19 +12,19 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.PointId;
 import io.grape.model.log.UpdateBatches;
 import io.grape.raft.journal.GroupLog;
 import io.grape.server.session.ReplyPublisher;
+import io.grape.store.apply.VersionHistory;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.AppliedEffects;
 import io.grape.store.expiry.ExpiryBatch;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.ownership.ListedPoints;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
-import java.nio.ByteOrder;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -241,9 +239,13 @@ public final class LogChangeReader implements ChangeReader {
         }
         ListedPoints points = new ListedPoints().wrap(page.write);
         VersionHistory versions = group.data().versions();
-        UpsertEncoder.PointsEncoder entries = new UpsertEncoder().wrap(page.frames, page.bytes + MessageHeaderEncoder.ENCODED_LENGTH).pointsCount(points.count());
+        UpsertEncoder.PointsEncoder entries = new UpsertEncoder()
+                .wrap(page.frames, page.bytes + MessageHeaderEncoder.ENCODED_LENGTH)
+                .pointsCount(points.count());
         for (int i = 0; i < points.count(); i++) {
-            entries.next().expectedVersion(versions.versionAt(page.write.collectionId(), points.idHigh(i), points.idLow(i), index));
+            entries.next()
+                    .expectedVersion(
+                            versions.versionAt(page.write.collectionId(), points.idHigh(i), points.idLow(i), index));
         }
     }
 }

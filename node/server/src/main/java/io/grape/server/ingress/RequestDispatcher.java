@@ -30,9 +30,8 @@ import io.grape.server.security.CollectionAuthorizer;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
-import io.grape.store.admission.StrictWrites;
-import io.grape.store.admission.UpdateValidator;
-import io.grape.store.admission.WriteValidator;
+import io.grape.store.admission.WriteAdmission;
+import io.grape.store.admission.WriteLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import java.nio.ByteOrder;
@@ -58,8 +57,7 @@ final class RequestDispatcher {
     private final InboundRouter rings;
     private final HostedGroups groups;
     private final ClusterState cluster;
-    private final WriteValidator writeValidator;
-    private final StrictWrites strictWrites;
+    private final WriteAdmission writes;
     private final AdmissionQueue admission;
     private final GroupResolver groupResolver;
     private final RequestAssembler assembler;
@@ -100,21 +98,15 @@ final class RequestDispatcher {
         this.groups = groups;
         this.cluster = context.cluster();
         this.assembler = new RequestAssembler(context.limits().maxMessageLength(), replies);
-        this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes(), context.disk());
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
-        this.strictWrites = new StrictWrites(groups, replies::principal);
-        UpdateValidator updateValidator =
-                new UpdateValidator(Runtime.getRuntime().maxMemory());
-        this.admission = new AdmissionQueue(
-                context.admission(),
-                (update, group) -> strictWrites.checkUpdate(
-                        update,
-                        group,
-                        updateValidator.validate(
-                                update, group.data(), groups.dataGroups().size())),
-                this::offerWrite,
-                replies);
+        var limits = new WriteLimits(
+                context.limits(),
+                context.maxInFlightBytes(),
+                context.disk(),
+                Runtime.getRuntime().maxMemory());
+        this.writes = new WriteAdmission(groups, limits, replies::principal, (_, group) -> checkAccess(group));
+        this.admission = new AdmissionQueue(context.admission(), writes::checkOperations, this::offerWrite, replies);
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
                 new PinHandler(this::offerProposal, () -> requestNs),
@@ -320,12 +312,13 @@ final class RequestDispatcher {
         if (group.isQuarantined() && operation != Operation.STATUS) {
             return groups.rejectQuarantined(request, group);
         }
-        ErrorCode code = checkAgainstState(group);
+        ErrorCode code =
+                operation.kind() == Operation.Kind.WRITE ? writes.check(request, group, requestNs) : checkAccess(group);
         if (code != ErrorCode.OK) {
             return code;
         }
         return switch (operation.kind()) {
-            case WRITE -> proposeWrite(group);
+            case WRITE -> admission.offer(request, group) ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
             case READ -> submitRead(group);
             case INLINE -> {
                 if (accessesData) {
@@ -340,16 +333,7 @@ final class RequestDispatcher {
     }
 
     @HotPath
-    private ErrorCode checkAgainstState(HostedGroup group) {
-        if (request.operation().kind() == Operation.Kind.WRITE) {
-            if (!group.status().isLeader()) {
-                return ErrorCode.NOT_LEADER;
-            }
-            // Validation reads local state, so a new leader must first apply the entries of earlier terms.
-            if (group.appliedIndex().getAsLong() < group.status().readyIndex()) {
-                return BackPressure.NEW_LEADER.reject(request);
-            }
-        }
+    private ErrorCode checkAccess(HostedGroup group) {
         ErrorCode code = CollectionAuthorizer.authorize(replies.principal(request.sessionId()), request, group);
         if (code == ErrorCode.STALE_CATALOG) {
             sessions.audit(request.sessionId()).onConcealedDenial(request);
@@ -381,32 +365,10 @@ final class RequestDispatcher {
                 BackPressure.CLUSTER_CHANGE.message(text + "retry once every member has started"));
     }
 
-    @HotPath
-    private ErrorCode proposeWrite(HostedGroup group) {
-        if (group.state().writeHold().isActive()) {
-            return BackPressure.BACKUP.reject(request);
-        }
-        ErrorCode code = writeValidator.validate(request, group.state());
-        if (code == ErrorCode.UNKNOWN_COLLECTION && groups.isCollectionPropagating(group, request.collectionId())) {
-            return BackPressure.CATALOG_CHANGE.reject(request);
-        }
-        if (code == ErrorCode.OK) {
-            code = strictWrites.check(request, group, requestNs);
-        }
-        if (code != ErrorCode.OK) {
-            return code;
-        }
-        return admission.offer(request, group) ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
-    }
-
     /** A hold may have begun while the write was in the admission queue. */
     @HotPath
     private boolean offerWrite(RequestView write, HostedGroup group) {
-        if (group.state().writeHold().isActive()) {
-            BackPressure.BACKUP.reject(write);
-            return false;
-        }
-        return offerProposal(write, group);
+        return WriteAdmission.checkBackupHold(write, group) == ErrorCode.OK && offerProposal(write, group);
     }
 
     @HotPath

@@ -1,7 +1,6 @@
 package io.grape.server.session;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.codecs.FeatureVersion;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.BooleanType;
@@ -438,7 +437,7 @@ public final class SessionManager implements AutoCloseable {
                 .maxBatchPoints(limits.maxBatchPoints())
                 .commitIndex(isRejected ? 0 : status.commitIndex())
                 .groupId(group.groupId())
-.clusterId(isRejected ? 0 : clusterId);
+                .clusterId(isRejected ? 0 : clusterId);
         SessionEventEncoder.MembersEncoder membersEncoder = event.membersCount(visibleMembers.size());
         for (MemberConfig member : visibleMembers) {
             membersEncoder.next().nodeId(member.nodeId()).ingressEndpoint(member.endpoint());

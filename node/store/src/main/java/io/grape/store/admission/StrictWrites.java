@@ -4,7 +4,6 @@ import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
-import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Applies a collection's strict mode to writes that are otherwise ready for the log. Quotas and rates depend on this
  * node's replicas and clock, so apply never checks them.
  */
-public final class StrictWrites {
+final class StrictWrites {
     /** An estimate may read payloads, so further filters of an update are assumed to match as many points as these. */
     private static final int MAX_ESTIMATED_FILTERS = 16;
 
@@ -54,14 +53,14 @@ public final class StrictWrites {
     private volatile long lastWriteNs;
 
     /** Creates the checks for a node, given its replicas and the caller of each session. */
-    public StrictWrites(HostedGroups groups, LongFunction<Principal> callers) {
+    StrictWrites(HostedGroups groups, LongFunction<Principal> callers) {
         this.groups = groups;
         this.callers = callers;
     }
 
-    /** Returns {@code OK} or the error for a write. An {@code Update} must also pass {@link #checkUpdate}. Ingress thread only. */
+    /** Returns or throws the error for a write, if any. An {@code Update} must also pass {@link #checkUpdate}. Ingress thread only. */
     @HotPath
-    public ErrorCode check(RequestView request, HostedGroup group, long nowNs) {
+    ErrorCode check(RequestView request, HostedGroup group, long nowNs) {
         Collection collection = strictTarget(request, group);
         if (collection == null) {
             return ErrorCode.OK;
@@ -75,11 +74,14 @@ public final class StrictWrites {
                     ErrorCode.STRICT_MODE_VIOLATION,
                     "strict mode cannot check rows in their stored form; upsert the points, or use an admin key");
         }
-        return operation.routing() == Operation.Routing.BY_POINT ? checkPlain(request, collection) : ErrorCode.OK;
+        if (operation.routing() == Operation.Routing.BY_POINT) {
+            checkPlain(request, collection);
+        }
+        return ErrorCode.OK;
     }
 
     /** Checks the decoded operations of an {@code Update}, and throws {@link GrapeException} to reject it. Thread-safe. */
-    public void checkUpdate(RequestView request, HostedGroup group, List<Update> operations) {
+    void checkUpdate(RequestView request, HostedGroup group, List<Update> operations) {
         Collection collection = strictTarget(request, group);
         if (collection == null) {
             return;
@@ -109,18 +111,13 @@ public final class StrictWrites {
                 : null;
     }
 
-    private ErrorCode checkPlain(RequestView request, Collection collection) {
+    private void checkPlain(RequestView request, Collection collection) {
         StrictLimits limits = Objects.requireNonNull(collection.strictLimits());
-        try {
-            if (request.operation() == Operation.UPSERT) {
-                limits.rules().checkUpsertSize(request.pointCount());
-                checkAllQuotas(collection, limits.rules().mode());
-            }
-            charge(request, limits, request.pointCount());
-            return ErrorCode.OK;
-        } catch (GrapeException rejection) {
-            return request.reject(rejection.code(), String.valueOf(rejection.getMessage()));
+        if (request.operation() == Operation.UPSERT) {
+            limits.rules().checkUpsertSize(request.pointCount());
+            checkAllQuotas(collection, limits.rules().mode());
         }
+        charge(request, limits, request.pointCount());
     }
 
     private void charge(RequestView request, StrictLimits limits, long points) {

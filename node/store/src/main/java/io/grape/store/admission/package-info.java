@@ -1,7 +1,7 @@
 /**
  * The checks that a write passes on the leader before it enters the log. New rules for writes belong here.
  *
- * <p>{@link WriteValidator} runs on the ingress thread, and {@link UpdateValidator} on the admission thread.
+ * <p>{@link WriteAdmission} lists them in order.
  */
 @NullMarked
 package io.grape.store.admission;

@@ -31,7 +31,7 @@ import org.agrona.DirectBuffer;
 public final class DataStateMachine extends StateMachine {
     private final OwnedShards shards;
     private final VersionHistory versions;
-private final PointWriter writer;
+    private final PointWriter writer;
     private final AtomicLong expiryEntries = new AtomicLong();
     private final AtomicLong expiredPoints = new AtomicLong();
     private RequestTracer tracer = RequestTracer.untimed();
@@ -42,7 +42,6 @@ private final PointWriter writer;
             Map.of(
                     Operation.UPSERT,
                     UpsertHandler::new,
-                    
                     Operation.UPDATE,
                     UpdateHandler::new,
                     Operation.IMPORT_ROWS,
@@ -61,7 +60,7 @@ private final PointWriter writer;
         this.shards = shards;
         this.versions = new VersionHistory(shards);
         this.writer = new PointWriter(shards);
-shards.bind(new GroupRows(stores(), deduplicator()));
+        shards.bind(new GroupRows(stores(), deduplicator()));
     }
 
     /** Sets the tracer to which updates report their cost. Call before the apply thread starts. */

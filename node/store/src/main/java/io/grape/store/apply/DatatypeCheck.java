@@ -6,7 +6,6 @@ import io.grape.model.schema.Datatype;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.WriteVectors;
 import io.grape.platform.HotPath;
-import io.grape.store.catalog.Collection;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.UpsertView;
 import java.nio.ByteOrder;
@@ -18,9 +17,9 @@ final class DatatypeCheck {
 
     /** Returns {@code OK}, or rejects the request. Its vectors must be finite. */
     @HotPath
-ErrorCode check(RequestView request, UpsertView upsert, VectorColumn column) {
-int dimension = upsert.dimension();
-if (column.spec().datatype() == Datatype.FLOAT32) {
+    ErrorCode check(RequestView request, UpsertView upsert, VectorColumn column) {
+        int dimension = upsert.dimension();
+        if (column.spec().datatype() == Datatype.FLOAT32) {
             return ErrorCode.OK;
         }
         if (vector.length < dimension) {

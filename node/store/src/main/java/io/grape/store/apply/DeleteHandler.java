@@ -1,17 +1,15 @@
 package io.grape.store.apply;
 
-import io.grape.store.ownership.ListedPoints;
 import io.grape.codecs.RequestView;
-import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.ownership.OwnedShards;
+import io.grape.store.ownership.ListedPoints;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.UpsertView;
 import io.grape.store.state.WriteHandler;
-import io.grape.store.state.WriteLimits;
 
 /** Deletes a batch of points atomically. */
 final class DeleteHandler implements WriteHandler<DataStateMachine> {
@@ -19,16 +17,13 @@ final class DeleteHandler implements WriteHandler<DataStateMachine> {
 
     @Override
     @HotPath
-    public ErrorCode validate(RequestView request, DataStateMachine state, WriteLimits limits) {
-for (int i = 0, count = request.pointCount(); i < count; i++) {
-if (!UpsertView.isValidExpectedVersion(request.expectedVersion(i))) {
-return Rejections.fieldTooSmall(request, "expectedVersion", request.expectedVersion(i), -1);
+    public ErrorCode validate(RequestView request, DataStateMachine state, NodeLimits limits) {
+        for (int i = 0, count = request.pointCount(); i < count; i++) {
+            if (!UpsertView.isValidExpectedVersion(request.expectedVersion(i))) {
+                return Rejections.fieldTooSmall(request, "expectedVersion", request.expectedVersion(i), -1);
             }
         }
-        if (state.catalog().byId(request.collectionId()) == null) {
-            return Rejections.unknownCollection(request);
-        }
-        return Ownership.checkBeforeAppend(request, points.wrap(request), state.shards());
+        return ErrorCode.OK;
     }
 
     @Override

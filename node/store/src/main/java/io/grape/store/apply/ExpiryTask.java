@@ -7,7 +7,6 @@ import io.grape.query.filter.CompiledFilter;
 import io.grape.query.filter.PayloadReader;
 import io.grape.store.catalog.Collection;
 import io.grape.store.expiry.ExpiryBatch;
-import io.grape.store.ownership.OwnedShards;
 import io.grape.store.state.EntryTask;
 import io.grape.vectors.query.StoreView;
 import java.util.BitSet;
@@ -25,7 +24,7 @@ final class ExpiryTask implements EntryTask {
     private final ExpiryBatch batch;
     private final Collection collection;
     private final long index;
-private final PointWriter writer;
+    private final PointWriter writer;
     private final DataStateMachine state;
     private final CompiledFilter isExpired;
     private final BitSet skipped = new BitSet();
@@ -37,7 +36,7 @@ private final PointWriter writer;
         this.batch = batch;
         this.collection = collection;
         this.index = index;
-this.writer = state.beginWrite(collection, index);
+        this.writer = state.beginWrite(collection, index);
         this.state = state;
         this.isExpired =
                 CompiledFilter.compiler(collection.schema()).apply(ExpiryBatch.expiredAt(field, batch.nowMs()));
@@ -86,5 +85,4 @@ this.writer = state.beginWrite(collection, index);
         return row != StoreView.NO_ROW
                 && (view.version(row) == point.version() || isExpired.test(view, row, cost -> sliceCost += cost));
     }
-
 }

@@ -1,29 +1,25 @@
 package io.grape.store.apply;
 
-import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
-import io.grape.model.PointId;
 import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
 import io.grape.model.key.StoredIds;
 import io.grape.model.schema.Sharding;
 import io.grape.query.filter.KeyedRows;
 import io.grape.store.catalog.Collection;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import io.grape.store.state.WriteHandler;
-import io.grape.store.state.WriteLimits;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -35,22 +31,10 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
     private final ImportRowsDecoder decoder = new ImportRowsDecoder();
 
     @Override
-    public ErrorCode validate(RequestView request, DataStateMachine state, WriteLimits limits) {
-        Collection collection = state.catalog().byId(request.collectionId());
-        if (collection == null) {
-            return Rejections.unknownCollection(request);
-        }
+    public ErrorCode validate(RequestView request, DataStateMachine state, NodeLimits limits) {
         int count = request.decode(decoder).rowCount();
-        if (count < 1 || count > limits.node().maxBatchPoints()) {
-            return Rejections.invalidBatchSize(
-                    request, count, "rows", limits.node().maxBatchPoints());
-        }
-        // The rows are not decoded before the log, so they are assumed to reach every shard.
-        if (!state.shards().throttled().isEmpty()) {
-            return BackPressure.MIGRATION.reject(request);
-        }
-        // The writes in flight are assumed to have rows of the same size.
-        return StorageAdmission.check(request, state, limits, collection, Math.max(1, request.length() / count));
+        int max = limits.maxBatchPoints();
+        return count < 1 || count > max ? Rejections.invalidBatchSize(request, count, "rows", max) : ErrorCode.OK;
     }
 
     @Override

@@ -1,36 +1,24 @@
 package io.grape.store.apply;
 
-import io.grape.vectors.query.StoreView;
-import java.util.Map;
-import io.grape.model.key.StoredIds;
-import io.grape.store.ownership.ListedPoints;
-import org.jspecify.annotations.Nullable;
 import io.grape.codecs.GrapeException;
-import io.grape.model.key.KeyedId;
-import io.grape.model.PointId;
-import io.grape.vectors.model.Column;
-import java.util.HashMap;
-import io.grape.query.filter.KeyedRows;
-import io.grape.codecs.BackPressure;
-import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.ModelException;
-import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
+import io.grape.model.key.StoredIds;
 import io.grape.platform.HotPath;
+import io.grape.query.filter.KeyedRows;
 import io.grape.store.catalog.Collection;
-import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.ownership.OwnedShards;
+import io.grape.store.ownership.ListedPoints;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.UpsertView;
-import io.grape.store.state.WriteHandler;
-import io.grape.store.state.WriteLimits;
-import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.model.VectorValidator;
-import java.util.Objects;
-import org.agrona.DirectBuffer;
+import io.grape.vectors.query.StoreView;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checks that apply makes on an {@code Upsert} or {@code Delete} before it changes anything. A method that fails has
@@ -41,7 +29,8 @@ final class PlainPreconditions {
 
     /** Returns the collection if it exists under the requested name and the group may write the points, or else null. */
     @HotPath
-    static @Nullable Collection findTarget(RequestView request, ListedPoints points, DataStateMachine state, WriteDeduplicator outcome) {
+    static @Nullable Collection findTarget(
+            RequestView request, ListedPoints points, DataStateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             outcome.finishRejected(Rejections.unknownCollection(request));
@@ -64,9 +53,11 @@ final class PlainPreconditions {
      * the batch, even if it lists a point twice.
      */
     @HotPath
-    static boolean checkPoints(RequestView request, ListedPoints points, Collection collection, WriteDeduplicator outcome) {
+    static boolean checkPoints(
+            RequestView request, ListedPoints points, Collection collection, WriteDeduplicator outcome) {
         StoredIds key = points.key();
-        GrapeException error = key == null ? null : checkKey(key, points, collection.store().writerView());
+        GrapeException error =
+                key == null ? null : checkKey(key, points, collection.store().writerView());
         if (error != null) {
             outcome.finishRejected(error);
             return false;
@@ -74,8 +65,8 @@ final class PlainPreconditions {
         for (int i = 0, count = points.count(); i < count; i++) {
             long expected = request.expectedVersion(i);
             if (expected != UpsertView.ANY_VERSION) {
-StoreView view = collection.store().writerView();
-int row = view.find(points.idHigh(i), points.idLow(i));
+                StoreView view = collection.store().writerView();
+                int row = view.find(points.idHigh(i), points.idLow(i));
                 long actual = row == StoreView.NO_ROW ? UpsertView.ABSENT_VERSION : view.version(row);
                 if (actual != expected) {
                     outcome.finishVersionMismatch(i, actual);
@@ -90,7 +81,8 @@ int row = view.find(points.idHigh(i), points.idLow(i));
     private static @Nullable GrapeException checkKey(StoredIds key, ListedPoints points, StoreView view) {
         Row scratch = new Row();
         int keyRecord = view.find(key.keyRecord().high(), key.keyRecord().low());
-        if (keyRecord == StoreView.NO_ROW || !KeyedRows.holds(view, keyRecord, Column.SHARD_KEY, key.key().toBytes(), scratch)) {
+        if (keyRecord == StoreView.NO_ROW
+                || !KeyedRows.holds(view, keyRecord, Column.SHARD_KEY, key.key().toBytes(), scratch)) {
             return KeyedRows.unknownKey(key.key());
         }
         Map<PointId, KeyedId> listed = new HashMap<>();
@@ -99,7 +91,8 @@ int row = view.find(points.idHigh(i), points.idLow(i));
                 KeyedId id = points.keyedId(i);
                 KeyedId earlier = listed.put(new PointId(points.idHigh(i), points.idLow(i)), id);
                 int row = view.find(points.idHigh(i), points.idLow(i));
-                boolean isTaken = row != StoreView.NO_ROW && !KeyedRows.holds(view, row, Column.KEYED_ID, id.toBytes(), scratch);
+                boolean isTaken =
+                        row != StoreView.NO_ROW && !KeyedRows.holds(view, row, Column.KEYED_ID, id.toBytes(), scratch);
                 if (isTaken || (earlier != null && !earlier.equals(id))) {
                     return KeyedRows.collision("point " + id);
                 }

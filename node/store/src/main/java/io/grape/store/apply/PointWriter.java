@@ -1,26 +1,12 @@
 package io.grape.store.apply;
 
-import org.jspecify.annotations.Nullable;
-import io.grape.codecs.BackPressure;
-import io.grape.codecs.RequestField;
-import io.grape.codecs.RequestView;
-import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.ModelException;
-import io.grape.model.Payloads;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
-import io.grape.store.config.NodeLimits;
-import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.ownership.OwnedShards;
-import io.grape.store.request.Rejections;
-import io.grape.store.request.UpsertView;
-import io.grape.store.state.WriteHandler;
-import io.grape.store.state.WriteLimits;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.model.VectorValidator;
 import java.util.Objects;
-import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the changes of one log entry, whichever message it holds, and reports them to the load counters and to

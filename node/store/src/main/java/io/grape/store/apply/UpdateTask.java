@@ -15,7 +15,6 @@ import io.grape.query.update.PointDraft;
 import io.grape.query.update.RewriteBudget;
 import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.UpdateCounts;
 import io.grape.store.state.EntryTask;
 import io.grape.store.storage.CollectionStore;
@@ -283,6 +282,6 @@ final class UpdateTask implements EntryTask {
             case PAYLOAD -> writer.setPayload(point.toRow());
             case ROW -> writer.put(point.toRow());
         }
-return effect == PointDraft.Effect.DELETE ? 0 : scratch.encodedLength();
+        return effect == PointDraft.Effect.DELETE ? 0 : scratch.encodedLength();
     }
 }

@@ -1,29 +1,23 @@
 package io.grape.store.apply;
 
-import io.grape.store.ownership.ListedPoints;
-import org.jspecify.annotations.Nullable;
-import io.grape.vectors.model.Column;
-import io.grape.store.catalog.DenseVector;
-import io.grape.codecs.BackPressure;
-import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.DenseVector;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
-import io.grape.store.ownership.OwnedShards;
+import io.grape.store.ownership.ListedPoints;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.UpsertView;
 import io.grape.store.state.WriteHandler;
-import io.grape.store.state.WriteLimits;
-import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorValidator;
-import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Inserts or replaces a batch of points atomically. */
 final class UpsertHandler implements WriteHandler<DataStateMachine> {
@@ -35,36 +29,26 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
 
     @Override
     @HotPath
-    public ErrorCode validate(RequestView request, DataStateMachine state, WriteLimits limits) {
+    public ErrorCode validate(RequestView request, DataStateMachine state, NodeLimits limits) {
         upsert.wrap(request.buffer(), request.offset());
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }
-DenseVector vector = findVector(collection);
-// The schema may have changed since a checked upsert was applied, and its retry must get the recorded outcome.
-if (upsert.dimension() < 1 || (vector == null && !request.isChecked())) {
-return Rejections.vectorMismatch(request, collection, upsert.vectorName(), upsert.dimension());
+        DenseVector vector = findVector(collection);
+        // The schema may have changed since a checked upsert was applied, and its retry must get the recorded outcome.
+        if (upsert.dimension() < 1 || (vector == null && !request.isChecked())) {
+            return Rejections.vectorMismatch(request, collection, upsert.vectorName(), upsert.dimension());
         }
         if (!upsert.isConsistent()) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
-        ErrorCode code = StorageAdmission.check(
-                request, state, limits, collection, StorageAdmission.plainPointBytes(upsert.dimension()));
-        if (code != ErrorCode.OK) {
-            return code;
-        }
-        code = checkPoints(request, limits.node());
+        ErrorCode code = checkPoints(request, limits);
         // Apply rejects a request for another schema.
-if (code == ErrorCode.OK && vector != null && collection.matchesName(request.nameHash())) { code = datatypes.check(request, upsert, vector.definition());
+        if (code == ErrorCode.OK && vector != null && collection.matchesName(request.nameHash())) {
+            code = datatypes.check(request, upsert, vector.definition());
         }
-        if (code == ErrorCode.OK) {
-            code = Ownership.checkBeforeAppend(request, points.wrap(request), state.shards());
-        }
-        // Back-pressure is checked last, because points that pass it are counted as written.
-        return code == ErrorCode.OK && !upsert.isBulk() && collection.store().shouldThrottle(upsert.count())
-                ? BackPressure.INDEXING.reject(request)
-                : code;
+        return code;
     }
 
     @Override
@@ -77,7 +61,8 @@ if (code == ErrorCode.OK && vector != null && collection.matchesName(request.nam
         upsert.wrap(request.buffer(), request.offset());
         DenseVector vector = findVector(collection);
         if (vector == null) {
-            outcome.finishRejected(Rejections.vectorMismatch(request, collection, upsert.vectorName(), upsert.dimension()));
+            outcome.finishRejected(
+                    Rejections.vectorMismatch(request, collection, upsert.vectorName(), upsert.dimension()));
         } else if (PlainPreconditions.checkPoints(request, points, collection, outcome)) {
             long sizeBefore = collection.store().size();
             writePoints(state.beginWrite(collection, index), vector.column());

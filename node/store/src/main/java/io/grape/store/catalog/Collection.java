@@ -1,17 +1,17 @@
 package io.grape.store.catalog;
 
-import org.agrona.DirectBuffer;
-import io.grape.platform.HotPath;
-import io.grape.model.schema.VectorSpec;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
+import io.grape.platform.HotPath;
 import io.grape.query.StorageColumns;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import java.util.Arrays;
 import java.util.stream.LongStream;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A collection's definition and the store that holds this replica's points. Immutable, apart from the store and the token buckets. */
@@ -32,7 +32,10 @@ public final class Collection extends CollectionDescriptor {
         this.strictLimits = strictLimits;
         this.store = store;
         VectorColumn vector = definition.schema().denseDefault();
-        this.denseVectors = definition.schema().columns().stream().filter(column -> column.spec().kind() == VectorSpec.Kind.DENSE).map(DenseVector::of).toArray(DenseVector[]::new);
+        this.denseVectors = definition.schema().columns().stream()
+                .filter(column -> column.spec().kind() == VectorSpec.Kind.DENSE)
+                .map(DenseVector::of)
+                .toArray(DenseVector[]::new);
         this.defaultColumn = vector == null ? null : StorageColumns.column(vector);
         this.nameHashes = LongStream.concat(
                         LongStream.of(0), definition.names().stream().mapToLong(Names::hash))

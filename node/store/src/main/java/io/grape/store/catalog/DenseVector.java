@@ -1,19 +1,12 @@
 package io.grape.store.catalog;
 
-import java.nio.charset.StandardCharsets;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.DirectBuffer;
-import io.grape.platform.HotPath;
-import io.grape.model.schema.CollectionDefinition;
-import io.grape.model.schema.Names;
-import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
+import io.grape.platform.HotPath;
 import io.grape.query.StorageColumns;
-import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
-import java.util.Arrays;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
+import java.nio.charset.StandardCharsets;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A vector that plain messages can name.

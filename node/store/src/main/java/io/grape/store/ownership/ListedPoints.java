@@ -1,20 +1,13 @@
 package io.grape.store.ownership;
 
+import io.grape.codecs.RequestView;
+import io.grape.model.PointId;
+import io.grape.model.key.KeyedId;
 import io.grape.model.key.ShardKey;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.grape.model.key.StoredIds;
 import io.grape.platform.HotPath;
-import io.grape.model.key.KeyedId;
-import io.grape.codecs.MessageLimits;
-import io.grape.codecs.RequestView;
-import io.grape.codecs.Sequences;
-import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.PointId;
-import io.grape.store.catalog.Catalog;
-import io.grape.store.catalog.Collection;
-import io.grape.vectors.model.VectorValidator;
-import java.nio.ByteOrder;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A flyweight that translates the ids of an {@code Upsert}, {@code Delete} or {@code Get} to stored ids. The two differ

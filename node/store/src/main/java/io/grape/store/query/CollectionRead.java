@@ -1,36 +1,15 @@
 package io.grape.store.query;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.grape.platform.HotPath;
-import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.QueryDecoder;
-import io.grape.codecs.sbe.QueryReplyEncoder;
-import io.grape.model.stage.Stage;
-import io.grape.model.stage.StageCodec;
-import io.grape.model.stage.StageResult;
-import io.grape.model.stage.StageResultCodec;
+import io.grape.platform.HotPath;
 import io.grape.query.index.PayloadSearcher;
-import io.grape.query.stage.StageContext;
-import io.grape.query.stage.StageExecutor;
-import io.grape.query.trace.PlanText;
-import io.grape.shards.ShardCoverage;
 import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.ownership.ReadableShards;
-import io.grape.store.request.ResponseSender;
 import io.grape.store.storage.CollectionStore;
-import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.StoreView;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
-import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.io.ExpandableDirectBufferOutputStream;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a read its collection and a snapshot that matches the group's shards, whichever message it came in. Call

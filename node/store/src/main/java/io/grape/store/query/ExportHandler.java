@@ -15,12 +15,10 @@ import io.grape.query.stage.StageExecutor;
 import io.grape.shards.ShardCoverage;
 import io.grape.store.backup.BackupPins;
 import io.grape.store.backup.PinnedState;
-import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
-import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
@@ -59,12 +57,14 @@ final class ExportHandler implements ReadHandler {
         if (request.operation() == Operation.EXPORT_PINNED_ROWS) {
             return exportPinned(request, group, meter);
         }
-try {
-ErrorCode code = read.find(request, group);
-code = code == ErrorCode.OK ? read.begin() : code;
+        try {
+            ErrorCode code = read.find(request, group);
+            code = code == ErrorCode.OK ? read.begin() : code;
             if (code == ErrorCode.OK) {
                 PointId from = new PointId(export.from().high(), export.from().low());
-                RowCursor rows = read.ownership().visibleRows(read.collection(), read.view(), meter).ascendingIdsWithKeyRecords(from);
+                RowCursor rows = read.ownership()
+                        .visibleRows(read.collection(), read.view(), meter)
+                        .ascendingIdsWithKeyRecords(from);
                 reply(group.groupId(), read.index(), read.ownership().coverage(), read.view(), rows, meter);
             }
             return code;

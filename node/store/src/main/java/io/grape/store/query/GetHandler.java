@@ -1,34 +1,28 @@
 package io.grape.store.query;
 
-import io.grape.model.key.StoredIds;
-import io.grape.store.ownership.ListedPoints;
-import org.jspecify.annotations.Nullable;
-import org.agrona.concurrent.UnsafeBuffer;
-import io.grape.shards.ShardHash;
-import org.agrona.DirectBuffer;
-import io.grape.query.filter.KeyedRows;
-import io.grape.store.catalog.DenseVector;
-import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.PointIdDecoder;
-import io.grape.model.PointId;
-import io.grape.model.schema.Sharding;
+import io.grape.model.key.StoredIds;
 import io.grape.platform.HotPath;
+import io.grape.query.filter.KeyedRows;
+import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.DenseVector;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.ownership.ListedPoints;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
-import io.grape.store.storage.CollectionStore;
-import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads points by id from one snapshot. The request is rejected if the reply would exceed the maximum message length.
@@ -37,7 +31,6 @@ import org.agrona.ExpandableArrayBuffer;
  */
 final class GetHandler implements ReadHandler {
     private static final long ABSENT = -1;
-
 
     private final QueryContext context;
     private final ResponseSender replies;
@@ -50,7 +43,7 @@ final class GetHandler implements ReadHandler {
     private MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final GetDecoder get = new GetDecoder();
     private final ListedPoints points = new ListedPoints();
-private final DirectBuffer vectorName = new UnsafeBuffer(0, 0);
+    private final DirectBuffer vectorName = new UnsafeBuffer(0, 0);
     private GetReplyEncoder getReply = new GetReplyEncoder();
 
     private int vectorsLength;
@@ -68,7 +61,9 @@ private final DirectBuffer vectorName = new UnsafeBuffer(0, 0);
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         try {
             ErrorCode code = read.find(request, group);
-return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code; } finally { read.end(meter);
+            return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
+        } finally {
+            read.end(meter);
             releaseLargeBuffers();
             reservation.release();
         }
@@ -81,7 +76,8 @@ return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
         }
         int count = points.wrap(request).count();
         if (count == 0 || count > context.limits().maxBatchPoints()) {
-            return Rejections.invalidBatchSize(request, count, "points", context.limits().maxBatchPoints());
+            return Rejections.invalidBatchSize(
+                    request, count, "points", context.limits().maxBatchPoints());
         }
         int entryLength = request.decode(get).points().actingBlockLength();
         get.limit(get.limit() + count * entryLength);
@@ -93,7 +89,8 @@ return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
         if (withVector && vector == null) {
             return Rejections.vectorMismatch(request, collection, vectorName, 0);
         }
-        if (get.isOnlyVector() == BooleanType.TRUE && collection.schema().columns().size() > 1) {
+        if (get.isOnlyVector() == BooleanType.TRUE
+                && collection.schema().columns().size() > 1) {
             return ErrorCode.STALE_CATALOG;
         }
         StrictReads.admit(request, collection, meter, count);
@@ -105,7 +102,9 @@ return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
         if (code != ErrorCode.OK) {
             return code;
         }
-        int length = getReply.putVectors(vectors, 0, vectorsLength).putPayloads(payloads, 0, payloadsLength).limit();
+        int length = getReply.putVectors(vectors, 0, vectorsLength)
+                .putPayloads(payloads, 0, payloadsLength)
+                .limit();
         if (length > context.maxReplyLength()) {
             return Rejections.replyTooLarge(request, count, length, context.maxReplyLength());
         }
@@ -126,7 +125,8 @@ return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
     }
 
     @HotPath
-    private ErrorCode readPoints(RequestView request, @Nullable DenseVector vector, OwnedShards shards, ReadMeter meter) {
+    private ErrorCode readPoints(
+            RequestView request, @Nullable DenseVector vector, OwnedShards shards, ReadMeter meter) {
         StoreView view = read.view();
         StoredIds key = points.key();
         if (key != null) {
@@ -144,7 +144,9 @@ return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
         payloadsLength = 0;
         for (int i = 0, count = points.count(); i < count; i++) {
             shards.counters().recordRead(points.shard(i, shards));
-            int number = key == null ? view.find(request.idHigh(i), request.idLow(i)) : KeyedRows.find(view, key, points.keyedId(i).id(), row);
+            int number = key == null
+                    ? view.find(request.idHigh(i), request.idLow(i))
+                    : KeyedRows.find(view, key, points.keyedId(i).id(), row);
             entries.next().id().high(request.idHigh(i)).low(request.idLow(i));
             entries.version(ABSENT).payloadLength(0).hasVector(BooleanType.FALSE);
             if (number != StoreView.NO_ROW) {
@@ -160,7 +162,12 @@ return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
 
     /** Reads only the selected values, so that damage to another one does not fail the request. */
     @HotPath
-    private void readValues(StoreView view, int number, @Nullable DenseVector vector, GetReplyEncoder.PointsEncoder entry, ReadMeter meter) {
+    private void readValues(
+            StoreView view,
+            int number,
+            @Nullable DenseVector vector,
+            GetReplyEncoder.PointsEncoder entry,
+            ReadMeter meter) {
         if (vector != null && view.hasVector(number, vector.column().id())) {
             view.read(number, vector.column().id(), row).getDense(vector.column(), vectors, vectorsLength);
             vectorsLength += vector.dimension() * Float.BYTES;
@@ -175,10 +182,6 @@ return code == ErrorCode.OK ? get(request, group.data().shards(), meter) : code;
             meter.charge(length);
         }
     }
-
-
-
-
 
     private void releaseLargeBuffers() {
         if (vectorsLength + payloadsLength > ResultReservation.UNRESERVED_BYTES) {

@@ -15,13 +15,10 @@ import io.grape.query.stage.StageContext;
 import io.grape.query.stage.StageExecutor;
 import io.grape.query.trace.PlanText;
 import io.grape.shards.ShardCoverage;
-import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.ReadableShards;
 import io.grape.store.request.ResponseSender;
-import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +44,9 @@ final class QueryHandler implements ReadHandler {
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         try {
-            return query(request, group, meter); } finally { read.end(meter);
+            return query(request, group, meter);
+        } finally {
+            read.end(meter);
             reservation.release();
         }
     }
@@ -56,15 +55,19 @@ final class QueryHandler implements ReadHandler {
         byte[] body = new byte[request.decode(query).bodyLength()];
         query.getBody(body, 0, body.length);
         List<Stage> stages = StageCodec.decode(body);
-ErrorCode code = read.find(request, group);
-if (code != ErrorCode.OK) { return code; }
-StrictReads.admitStages(request, read.collection(), meter, stages);
-StageShards shards = new StageShards(stages, group.data().shards(), request.collectionId());
-code = read.begin();
-if (code != ErrorCode.OK) { return code; }
-List<StageResult> results = run(stages, shards, meter);
-shards.recordLoad();
-return send(request, shards.coverage(read.ownership().coverage()), results);
+        ErrorCode code = read.find(request, group);
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        StrictReads.admitStages(request, read.collection(), meter, stages);
+        StageShards shards = new StageShards(stages, group.data().shards(), request.collectionId());
+        code = read.begin();
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        List<StageResult> results = run(stages, shards, meter);
+        shards.recordLoad();
+        return send(request, shards.coverage(read.ownership().coverage()), results);
     }
 
     @Override
@@ -72,15 +75,19 @@ return send(request, shards.coverage(read.ownership().coverage()), results);
         return true;
     }
 
-    private List<StageResult> run(
-            List<Stage> stages, StageShards shards, ReadMeter meter) {
+    private List<StageResult> run(List<Stage> stages, StageShards shards, ReadMeter meter) {
         boolean ownsAllShards = read.ownership().coverage().count()
                 == context.groups().router().table().shardCount();
         var schema = read.collection().schema();
-        try (PayloadSearcher searcher =
-                read.searcher(meter)) {
+        try (PayloadSearcher searcher = read.searcher(meter)) {
             StageExecutor executor = new StageExecutor(
-                    new StageContext(read.view(), schema, searcher, meter, ownsAllShards, read.ownership().share(schema)),
+                    new StageContext(
+                            read.view(),
+                            schema,
+                            searcher,
+                            meter,
+                            ownsAllShards,
+                            read.ownership().share(schema)),
                     context.limits().maxK(),
                     context.maxReplyLength(),
                     reservation::growTo);
@@ -90,19 +97,10 @@ return send(request, shards.coverage(read.ownership().coverage()), results);
                 results.add(executor.execute(stages.get(i), shards.ownedKeys(i)));
             }
             return results;
-        } catch (VectorsException failure) {
-            throw switch (failure.reason()) {
-                case INVALID_VECTOR ->
-                    new GrapeException(ErrorCode.NOT_FINITE, "the query is invalid: " + failure.getMessage(), failure);
-                case INVALID_EF ->
-                    new GrapeException(ErrorCode.INVALID_EF, String.valueOf(failure.getMessage()), failure);
-                default -> failure;
-            };
         }
     }
 
-    private ErrorCode send(
-            RequestView request, ShardCoverage coverage, List<StageResult> results) {
+    private ErrorCode send(RequestView request, ShardCoverage coverage, List<StageResult> results) {
         // The coordinator can remove duplicate hits and keys of a shard that two groups serve, but not duplicate
         // counts.
         DirectBuffer sealed = results.stream()

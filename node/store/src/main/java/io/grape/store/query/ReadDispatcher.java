@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.BackPressure;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
@@ -57,7 +58,7 @@ final class ReadDispatcher implements ReadExecutor {
                 return groups.rejectQuarantined(request, group);
             }
             if (!(e instanceof VectorsException failure && failure.reason() == Reason.STORE_CLOSED)) {
-                throw e;
+                throw e instanceof VectorsException invalid ? asRejection(invalid) : e;
             }
             // The collection was dropped, or its store was replaced, after the handler looked it up.
             boolean exists = group.state().stores().collections().byId(request.collectionId()) != null;
@@ -68,4 +69,15 @@ final class ReadDispatcher implements ReadExecutor {
             }
         }
     }
+
+/** The store validates the query, so that both message families get the same error. */
+private static RuntimeException asRejection(VectorsException failure) {
+return switch (failure.reason()) {
+                case INVALID_VECTOR ->
+                    new GrapeException(ErrorCode.NOT_FINITE, "the query is invalid: " + failure.getMessage(), failure);
+                case INVALID_EF ->
+                    new GrapeException(ErrorCode.INVALID_EF, String.valueOf(failure.getMessage()), failure);
+                default -> failure;
+            };
+}
 }

@@ -12,8 +12,8 @@ final class ReadHandlers {
     static HandlerRegistry<ReadHandler> create(QueryContext context, ResponseSender replies) {
         ExportHandler export = new ExportHandler(context, replies);
         return HandlerRegistry.<ReadHandler>builder(Operation.Kind.READ)
-.add(Operation.GET, new GetHandler(context, replies))
-.add(Operation.SEARCH, new SearchHandler(context, replies))
+                .add(Operation.GET, new GetHandler(context, replies))
+                .add(Operation.SEARCH, new SearchHandler(context, replies))
                 .add(Operation.QUERY, new QueryHandler(context, replies))
                 .add(Operation.EXPORT_ROWS, export)
                 .add(Operation.EXPORT_PINNED_ROWS, export)

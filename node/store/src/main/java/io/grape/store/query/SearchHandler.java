@@ -1,48 +1,38 @@
 package io.grape.store.query;
 
-import io.grape.model.log.SearchFilters;
-import io.grape.model.key.ShardKey;
-import java.util.List;
-import io.grape.model.stage.StagePlan;
-import io.grape.model.json.FilterCodec;
-import io.grape.model.key.StoredIds;
-import java.util.stream.IntStream;
-import io.grape.vectors.query.SearchParameters;
-import io.grape.query.index.PayloadSearcher;
-import io.grape.query.trace.PlanText;
-import org.jspecify.annotations.Nullable;
-import org.agrona.concurrent.UnsafeBuffer;
-import io.grape.model.filter.Filter;
-import io.grape.shards.ShardHash;
-import io.grape.model.json.Trees;
-import io.grape.store.ownership.OwnedShards;
-import io.grape.vectors.model.Column;
-import io.grape.query.index.RowSelection;
-import io.grape.query.filter.KeyedRows;
-import io.grape.vectors.model.Row;
-import io.grape.store.catalog.DenseVector;
-import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
-import io.grape.codecs.sbe.SearchReplyEncoder;
-import io.grape.model.schema.Sharding;
+import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.key.StoredIds;
+import io.grape.model.log.SearchFilters;
+import io.grape.model.stage.StagePlan;
 import io.grape.platform.HotPath;
+import io.grape.query.filter.KeyedRows;
+import io.grape.query.index.PayloadSearcher;
+import io.grape.query.index.RowSelection;
+import io.grape.query.trace.PlanText;
 import io.grape.shards.ShardCoverage;
+import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.DenseVector;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
-import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowFilter;
-import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.SearchParameters;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableDirectByteBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the nearest neighbours of one dense vector. Without a filter or shard key, it allocates only on the first search
@@ -52,11 +42,10 @@ final class SearchHandler implements ReadHandler {
     private final QueryContext context;
     private final CollectionRead read;
     private final SearchReplyWriter reply;
-    private final VectorValidator vectorValidator = new VectorValidator();
     private final SearchDecoder search = new SearchDecoder();
     private final SearchParametersReader options = new SearchParametersReader();
     private final DirectBuffer vectorName = new UnsafeBuffer(0, 0);
-private final DirectBuffer encodedFilter = new UnsafeBuffer(0, 0);
+    private final DirectBuffer encodedFilter = new UnsafeBuffer(0, 0);
 
     SearchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
@@ -86,7 +75,7 @@ private final DirectBuffer encodedFilter = new UnsafeBuffer(0, 0);
         StoredIds key = readKey();
         search.wrapVectorName(vectorName);
         search.wrapFilter(encodedFilter);
-Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(encodedFilter);
+        Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(encodedFilter);
         if ((key != null) != ShardHash.isByKey(request.collectionId())) {
             return Rejections.shardingMismatch(request);
         }
@@ -95,7 +84,7 @@ Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(enco
         if (vector == null || search.vectorLength() != vector.dimension() * Float.BYTES) {
             return Rejections.vectorMismatch(request, collection, vectorName, search.vectorLength() / Float.BYTES);
         }
-        ErrorCode code = validate(request, vector.dimension());
+        ErrorCode code = readOptions(request);
         if (code != ErrorCode.OK) {
             return code;
         }
@@ -109,7 +98,9 @@ Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(enco
         }
         read.ownership().recordSearches(1);
         reply.begin(search, vector.column(), read.ownership().coverage());
-        return filter == null ? searchAll(request, vector.column(), meter) : searchMatches(request, vector.column(), null, filter, meter);
+        return filter == null
+                ? searchAll(request, vector.column(), meter)
+                : searchMatches(request, vector.column(), null, filter, meter);
     }
 
     private @Nullable StoredIds readKey() {
@@ -122,15 +113,11 @@ Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(enco
         return new StoredIds(ShardKey.fromBytes(encoded, 0, encoded.length));
     }
 
-
     @HotPath
-    private ErrorCode validate(RequestView request, int dimension) {
+    private ErrorCode readOptions(RequestView request) {
         int maxK = context.limits().maxK();
         if (search.k() < 1 || search.k() > maxK) {
             return Rejections.invalidK(request, search.k(), maxK);
-        }
-        if (!vectorValidator.isValid(request.buffer(), vectorOffset(), dimension)) {
-            return Rejections.invalidVector(request, "the query", vectorOffset(), dimension);
         }
         int defaultEf = read.collection().schema().defaultEf();
         return options.read(request, defaultEf, search.ef(), search.exact(), search.scoreLimit());
@@ -145,8 +132,15 @@ Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(enco
     }
 
     /** A group that does not own the key replies that it covers no shard, as it does to a {@code Query}. */
-    private ErrorCode searchKey(RequestView request, Column column, StoredIds key, @Nullable Filter filter, OwnedShards shards, ReadMeter meter) {
-        int shard = shards.shardOf(request.collectionId(), key.keyRecord().high(), key.keyRecord().low());
+    private ErrorCode searchKey(
+            RequestView request,
+            Column column,
+            StoredIds key,
+            @Nullable Filter filter,
+            OwnedShards shards,
+            ReadMeter meter) {
+        int shard = shards.shardOf(
+                request.collectionId(), key.keyRecord().high(), key.keyRecord().low());
         boolean isOwned = shards.owns(shard);
         ErrorCode code = read.begin();
         if (code != ErrorCode.OK) {
@@ -161,7 +155,8 @@ Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(enco
         return searchMatches(request, column, ownedKeys, Objects.requireNonNullElse(filter, Filter.all()), meter);
     }
 
-    private ErrorCode searchMatches(RequestView request, Column column, @Nullable List<StoredIds> keys, Filter filter, ReadMeter meter) {
+    private ErrorCode searchMatches(
+            RequestView request, Column column, @Nullable List<StoredIds> keys, Filter filter, ReadMeter meter) {
         int k = search.k();
         meter.trace().setPlan(() -> PlanText.ofSearch(k, filter, null));
         try (PayloadSearcher searcher = read.searcher(meter)) {
@@ -179,7 +174,8 @@ Filter filter = encodedFilter.capacity() == 0 ? null : SearchFilters.decode(enco
     @HotPath
     private Hits nearest(Column column, @Nullable RowFilter rows, ReadMeter meter) {
         double share = read.ownership().share(read.collection().schema());
-        SearchParameters parameters = options.parameters().share(share).meter(meter).filter(rows);
+        SearchParameters parameters =
+                options.parameters().share(share).meter(meter).filter(rows);
         return read.view().search(column, search.buffer(), vectorOffset(), search.k(), parameters);
     }
 

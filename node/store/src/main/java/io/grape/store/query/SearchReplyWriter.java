@@ -1,38 +1,34 @@
 package io.grape.store.query;
 
-import io.grape.model.schema.Sharding;
-import org.agrona.ExpandableDirectByteBuffer;
-import java.util.List;
-import io.grape.codecs.sbe.SearchDecoder;
-import io.grape.codecs.sbe.SearchReplyEncoder;
-import org.agrona.ExpandableArrayBuffer;
-import io.grape.shards.ShardCoverage;
-import io.grape.store.request.ResponseSender;
-import io.grape.model.PointId;
-import io.grape.codecs.sbe.PointIdEncoder;
-import io.grape.vectors.model.Column;
-import io.grape.query.filter.KeyedRows;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.QueryReplyEncoder;
+import io.grape.codecs.sbe.PointIdEncoder;
+import io.grape.codecs.sbe.SearchDecoder;
+import io.grape.codecs.sbe.SearchReplyEncoder;
+import io.grape.model.PointId;
+import io.grape.model.schema.Sharding;
 import io.grape.platform.HotPath;
-import io.grape.store.catalog.Collection;
+import io.grape.query.filter.KeyedRows;
+import io.grape.shards.ShardCoverage;
+import io.grape.store.request.ResponseSender;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.ExpandableDirectByteBuffer;
 
 /** Encodes and sends the reply to a {@code Search}. Confined to the query thread. Allocates only for a filter or key. */
 final class SearchReplyWriter {

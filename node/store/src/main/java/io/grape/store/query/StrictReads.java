@@ -1,14 +1,11 @@
 package io.grape.store.query;
 
-import org.jspecify.annotations.Nullable;
-import io.grape.model.filter.Filter;
-import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.Operation;
-import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.SearchDecoder;
+import io.grape.model.filter.Filter;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.stage.Stage;
 import io.grape.model.strict.ReadCost;
@@ -16,6 +13,7 @@ import io.grape.platform.HotPath;
 import io.grape.store.catalog.Collection;
 import io.grape.store.catalog.StrictLimits;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Applies a collection's strict mode to reads, and throws {@link GrapeException} to reject one. Stateless. */
 final class StrictReads {
@@ -34,7 +32,12 @@ final class StrictReads {
     }
 
     @HotPath
-    static void admitSearch(RequestView request, Collection collection, ReadMeter meter, SearchDecoder search, @Nullable Filter filter) {
+    static void admitSearch(
+            RequestView request,
+            Collection collection,
+            ReadMeter meter,
+            SearchDecoder search,
+            @Nullable Filter filter) {
         StrictLimits limits = collection.strictLimits();
         if (limits == null) {
             return;

@@ -1,19 +1,19 @@
 package io.grape.store.request;
 
-import io.grape.model.Checks;
-import io.grape.codecs.Operation;
-import org.agrona.DirectBuffer;
-import io.grape.shards.ShardHash;
-import io.grape.store.catalog.DenseVector;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
 import io.grape.model.PointId;
+import io.grape.shards.ShardHash;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.DenseVector;
 import io.grape.vectors.model.VectorValidator;
 import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 
 /**
  * Builds the rejections that several handlers share. Each method {@linkplain RequestView#reject records a message} on
@@ -28,17 +28,21 @@ public final class Rejections {
     }
 
     /** Rejects a plain message for which the collection has no dense vector of that name and dimension. */
-    public static ErrorCode vectorMismatch(RequestView request, Collection collection, DirectBuffer name, int dimension) {
+    public static ErrorCode vectorMismatch(
+            RequestView request, Collection collection, DirectBuffer name, int dimension) {
         if (request.isChecked() && request.operation().kind() == Operation.Kind.READ) {
             // The client's schema has such a vector.
             return ErrorCode.STALE_CATALOG;
         }
         DenseVector vector = collection.denseVector(name);
         if (vector == null) {
-            String missing = name.capacity() == 0 ? "default vector" : "vector named " + Checks.quote(name.getStringWithoutLengthUtf8(0, name.capacity()));
+            String missing = name.capacity() == 0
+                    ? "default vector"
+                    : "vector named " + Checks.quote(name.getStringWithoutLengthUtf8(0, name.capacity()));
             return request.reject(
                     ErrorCode.UNKNOWN_VECTOR,
-                    "collection '" + collection.name() + "' has no dense " + missing + "; use a query or update that names a vector of its schema");
+                    "collection '" + collection.name() + "' has no dense " + missing
+                            + "; use a query or update that names a vector of its schema");
         }
         return request.reject(
                 ErrorCode.DIMENSION_MISMATCH,

@@ -1,6 +1,5 @@
 package io.grape.store.request;
 
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -25,7 +24,7 @@ public final class UpsertView {
     private final UpsertDecoder decoder = new UpsertDecoder();
 
     private final DirectBuffer vectorName = new UnsafeBuffer(0, 0);
-private DirectBuffer buffer = new UnsafeBuffer(0, 0);
+    private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private int count;
     private int elementsOffset;
     private int elementLength;
@@ -50,8 +49,8 @@ private DirectBuffer buffer = new UnsafeBuffer(0, 0);
         elementsOffset = decoder.limit();
         elementLength = points.actingBlockLength();
         decoder.limit(elementsOffset + count * elementLength);
-decoder.skipShardKey();
-decoder.wrapVectorName(vectorName);
+        decoder.skipShardKey();
+        decoder.wrapVectorName(vectorName);
         vectorsLength = decoder.vectorsLength();
         vectorsOffset = decoder.limit() + UpsertDecoder.vectorsHeaderLength();
         decoder.limit(vectorsOffset + vectorsLength);
@@ -94,11 +93,6 @@ decoder.wrapVectorName(vectorName);
     /** Returns the buffer that contains the message. */
     public DirectBuffer buffer() {
         return buffer;
-    }
-
-    /** Returns whether the write is exempt from indexing back-pressure. */
-    public boolean isBulk() {
-        return decoder.isBulkRaw() == BooleanType.TRUE.value();
     }
 
     /** Returns the name of the vector in UTF-8. */

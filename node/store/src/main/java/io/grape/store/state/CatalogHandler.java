@@ -23,6 +23,7 @@ import io.grape.store.catalog.CatalogCost;
 import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -78,23 +79,16 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     }
 
     @Override
-    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+    public ErrorCode validate(RequestView request, StateMachine state, NodeLimits limits) {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
-            Edit edit = decode(request, limits.node().maxDimension());
+            Edit edit = decode(request, limits.maxDimension());
             edit.options().forEach(StrictSchemas::checkOptions);
             CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
                         alter.changes().size(), (long) target.encodedDefinition().length + request.length());
                 StrictSchemas.checkIndexCount(alter.changes(), target.schema());
-            }
-            // A replica that cannot create the files of a committed collection must stop.
-            if (request.operation() == Operation.CREATE_COLLECTION
-                    && !limits.disk().fitsEmptyStore()) {
-                return request.reject(
-                        ErrorCode.STORAGE_FULL,
-                        "creating a collection " + limits.disk().describeShortage(0));
             }
             return ErrorCode.OK;
         } catch (GrapeException invalid) {

@@ -3,6 +3,7 @@ package io.grape.store.state;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
 
 /**
@@ -15,12 +16,13 @@ import io.grape.store.deduplication.WriteDeduplicator;
  */
 public interface WriteHandler<S extends StateMachine> {
     /**
-     * Checks a request on the leader's ingress thread before it is appended to the log.
+     * Checks the values in a request, as one step of {@code WriteAdmission} on the leader's ingress thread. Leadership,
+     * ownership, space and rates are other steps.
      *
      * @param state the group's state, which may change concurrently; must not be modified
      * @return {@code OK}, or the error to send to the client
      */
-    ErrorCode validate(RequestView request, S state, WriteLimits limits);
+    ErrorCode validate(RequestView request, S state, NodeLimits limits);
 
     /**
      * Applies a committed request on each replica's apply thread. Duplicates have already been filtered out.

@@ -4,6 +4,7 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
 import java.util.EnumMap;
 import java.util.Map;
@@ -48,7 +49,7 @@ public final class WriteHandlers<S extends StateMachine> {
 
     /** See {@link WriteHandler#validate}. Ingress thread only. */
     @HotPath
-    public ErrorCode validate(RequestView request, WriteLimits limits) {
+    public ErrorCode validate(RequestView request, NodeLimits limits) {
         return Objects.requireNonNull(validators.get(request.operation())).validate(request, state, limits);
     }
 

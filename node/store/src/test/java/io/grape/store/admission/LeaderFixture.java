@@ -19,8 +19,6 @@ import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Update;
-import io.grape.store.capacity.DiskSpaceMonitor;
-import io.grape.store.config.NodeLimits;
 import io.grape.store.request.Requests;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.testing.StateMachineFixture;
@@ -59,7 +57,7 @@ final class LeaderFixture implements AutoCloseable {
         Requests request = new Requests().upsert(1, sequence + 1, 0, 1, 0, false, vectors);
         RequestView view = new RequestView();
         view.tryWrap(request.buffer(), 0, request.length());
-        return new WriteValidator(NodeLimits.defaults(), 0, DiskSpaceMonitor.UNLIMITED).validate(view, replica.machine);
+        return new TestAdmission(0).validate(view, replica.machine);
     }
 
     String create(String name, CollectionSchema schema) {
@@ -86,7 +84,7 @@ final class LeaderFixture implements AutoCloseable {
         RequestView view = new RequestView();
         view.tryWrap(request.buffer(), 0, request.length());
         try {
-            new UpdateValidator(256 << 20).validate(view, replica.machine, 1);
+            new TestAdmission(0).checkOperations(view, replica.machine);
         } catch (GrapeException refusal) {
             return "refused " + refusal.code() + ": " + refusal.getMessage();
         }

@@ -1,15 +1,13 @@
 package io.grape.store.apply;
 
-import java.util.UUID;
-import io.grape.codecs.sbe.DeleteEncoder;
-import io.grape.model.key.ShardKey;
-import io.grape.model.PointId;
+import io.grape.model.update.Update;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
+import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.ImportRowsEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -18,8 +16,10 @@ import io.grape.codecs.sbe.UpdateAliasesEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.PointId;
 import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateCodec;
+import io.grape.model.key.ShardKey;
 import io.grape.model.log.UpdateBatches;
 import io.grape.platform.testing.GoldenFiles;
 import io.grape.store.catalog.CatalogEntry;
@@ -39,6 +39,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.DeflaterInputStream;
@@ -162,8 +163,9 @@ public final class GoldenLog implements AutoCloseable {
                                 replica.machine.catalog().changesSince(0).changed())
                         .encode(buffer);
             case "plain" -> plainUpsert(text.getBytes(UTF_8), buffer);
-case "keyed-upsert", "keyed-delete" -> keyed(kind.equals("keyed-upsert"), text.split(" "), buffer);
-            case "import" -> importRow(text.getBytes(UTF_8), buffer);
+            case "keyed-upsert", "keyed-delete" -> keyed(kind.equals("keyed-upsert"), text.split(" "), buffer);
+case "key" -> createKey(text.split(" "), buffer);
+case "import" -> importRow(text.getBytes(UTF_8), buffer);
             case "update" ->
                 update(
                         UpdateBatches.encode(Trees.fromJson(text)
@@ -209,27 +211,57 @@ case "keyed-upsert", "keyed-delete" -> keyed(kind.equals("keyed-upsert"), text.s
                 .putFloat(3)
                 .putFloat(4)
                 .array();
-        return upsert.putShardKey(new byte[0], 0, 0).vectorName("").putVectors(vector, 0, vector.length)
+        return upsert.putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putVectors(vector, 0, vector.length)
                 .putPayloads(payload, 0, payload.length)
                 .limit();
     }
 
     /** The arguments are a collection, a numeric shard key, an id and optionally a vector name. */
     private int keyed(boolean isUpsert, String[] arguments, ExpandableArrayBuffer buffer) {
-        int collectionId = replica.machine.catalog().all().stream().filter(collection -> collection.name().equals(arguments[0])).findFirst().orElseThrow().id();
+int collectionId = idOf(arguments[0]);
         byte[] key = ShardKey.of(Long.parseLong(arguments[1])).toBytes();
-        PointId id = arguments[2].contains("-") ? PointId.of(UUID.fromString(arguments[2])) : PointId.of(Long.parseLong(arguments[2]));
+        PointId id = arguments[2].contains("-")
+                ? PointId.of(UUID.fromString(arguments[2]))
+                : PointId.of(Long.parseLong(arguments[2]));
         if (!isUpsert) {
             DeleteEncoder delete = new DeleteEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-            delete.collectionId(collectionId).pointsCount(1).next().expectedVersion(UpsertView.ANY_VERSION).id().high(id.high()).low(id.low());
+            delete.collectionId(collectionId)
+                    .pointsCount(1)
+                    .next()
+                    .expectedVersion(UpsertView.ANY_VERSION)
+                    .id()
+                    .high(id.high())
+                    .low(id.low());
             return delete.putShardKey(key, 0, key.length).limit();
         }
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        upsert.collectionId(collectionId).dimension(2).pointsCount(1).next().expectedVersion(UpsertView.ANY_VERSION).id().high(id.high()).low(id.low());
-        return upsert.putShardKey(key, 0, key.length).vectorName(arguments.length > 3 ? arguments[3] : "").putVectors(new byte[8], 0, 8).putPayloads(key, 0, 0).limit();
+        upsert.collectionId(collectionId)
+                .dimension(2)
+                .pointsCount(1)
+                .next()
+                .expectedVersion(UpsertView.ANY_VERSION)
+                .id()
+                .high(id.high())
+                .low(id.low());
+        return upsert.putShardKey(key, 0, key.length)
+                .vectorName(arguments.length > 3 ? arguments[3] : "")
+                .putVectors(new byte[8], 0, 8)
+                .putPayloads(key, 0, 0)
+                .limit();
     }
 
-    private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {
+private int createKey(String[] arguments, ExpandableArrayBuffer buffer) {
+Update create = Update.KeyChange.CREATE.shardKey(ShardKey.of(Long.parseLong(arguments[1])));
+return copy(new Requests().update(0, 0, idOf(arguments[0]), UpdateBatches.encode(List.of(create))), buffer);
+}
+
+private int idOf(String name) {
+return replica.machine.catalog().all().stream().filter(collection -> collection.name().equals(name)).findFirst().orElseThrow().id();
+}
+
+private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {
         Row row = new Row()
                 .reset(0, 100, 1)
                 .putDense(replica.machine.catalog().byId(COLLECTION).defaultColumn(), new float[] {3, 4})

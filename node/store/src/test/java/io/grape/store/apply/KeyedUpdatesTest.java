@@ -30,9 +30,7 @@ import io.grape.model.update.Update.KeyChange;
 import io.grape.query.filter.KeyedRows;
 import io.grape.shards.ShardHash;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.admission.WriteValidator;
-import io.grape.store.capacity.DiskSpaceMonitor;
-import io.grape.store.config.NodeLimits;
+import io.grape.store.admission.TestAdmission;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
@@ -71,8 +69,7 @@ class KeyedUpdatesTest {
     private static final PointId UUID_ID = PointId.of(new UUID(-1, 5));
     private static final Selector ALL = where(Filter.all());
 
-    private final WriteValidator validator =
-            new WriteValidator(NodeLimits.defaults(), 1 << 20, DiskSpaceMonitor.UNLIMITED);
+    private final TestAdmission validator = new TestAdmission(1 << 20);
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private DataStateMachine machine;
     private CollectionStore store;

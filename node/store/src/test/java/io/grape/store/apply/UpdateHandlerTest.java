@@ -26,13 +26,11 @@ import io.grape.model.update.Update;
 import io.grape.query.index.StoreIndex;
 import io.grape.query.trace.RequestTracer;
 import io.grape.shards.table.InitialShardTable;
-import io.grape.store.admission.UpdateValidator;
-import io.grape.store.admission.WriteValidator;
+import io.grape.store.admission.TestAdmission;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.capacity.IndexingBackpressure;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.catalog.Collection;
-import io.grape.store.config.NodeLimits;
 import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Replies;
 import io.grape.store.request.Requests;
@@ -81,8 +79,7 @@ class UpdateHandlerTest {
     Path directory;
 
     private final BitSet shards = new BitSet();
-    private final WriteValidator validator =
-            new WriteValidator(NodeLimits.defaults(), 1 << 20, DiskSpaceMonitor.UNLIMITED);
+    private final TestAdmission validator = new TestAdmission(1 << 20);
     private DataStateMachine machine;
     private CollectionStore store;
     private StoreView view;
@@ -435,7 +432,7 @@ class UpdateHandlerTest {
             long sequenceBefore = store.writerView().sequence();
             RequestView entry = propose(body);
             try {
-                new UpdateValidator(256 << 20).validate(entry, machine, 1);
+                validator.checkOperations(entry, machine);
             } catch (GrapeException refused) {
                 continue;
             }

@@ -114,7 +114,13 @@ class HiddenShardReadsTest {
     @Test
     void searchSkipsHiddenRows() {
         var search = new SearchEncoder().wrapAndApplyHeader(request, 0, header);
-        search.collectionId(1).k(POINTS).scoreLimit(Float.NaN).putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(ORIGIN, 0, ORIGIN.length);
+        search.collectionId(1)
+                .k(POINTS)
+                .scoreLimit(Float.NaN)
+                .putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putFilter(new byte[0], 0, 0)
+                .putVector(ORIGIN, 0, ORIGIN.length);
         execute(new SearchHandler(context, node), search.limit());
 
         var found = new SearchReplyDecoder().wrapAndApplyHeader(reply, 0, replyHeader);
@@ -124,7 +130,13 @@ class HiddenShardReadsTest {
     @Test
     void planOfASearchOmitsHiddenRows() {
         var search = new SearchEncoder().wrapAndApplyHeader(request, 0, header);
-        search.collectionId(1).k(1).scoreLimit(Float.NaN).putShardKey(new byte[0], 0, 0).vectorName("").putFilter(new byte[0], 0, 0).putVector(ORIGIN, 0, ORIGIN.length);
+        search.collectionId(1)
+                .k(1)
+                .scoreLimit(Float.NaN)
+                .putShardKey(new byte[0], 0, 0)
+                .vectorName("")
+                .putFilter(new byte[0], 0, 0)
+                .putVector(ORIGIN, 0, ORIGIN.length);
         execute(new SearchHandler(context, node), search.limit());
 
         var found = new SearchReplyDecoder().wrapAndApplyHeader(reply, 0, replyHeader);

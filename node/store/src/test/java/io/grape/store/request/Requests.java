@@ -128,7 +128,9 @@ public final class Requests {
                 .dimension(dimension)
                 .knownIndex(knownIndex)
                 .isBulk(BooleanType.FALSE)
-                .groupId(UpsertEncoder.groupIdNullValue()).nameHash(0).isChecked(BooleanType.FALSE)
+                .groupId(UpsertEncoder.groupIdNullValue())
+                .nameHash(0)
+                .isChecked(BooleanType.FALSE)
                 .pointsCount(vectors.length);
         UnsafeBuffer vectorBytes = new UnsafeBuffer(new byte[vectors.length * dimension * Float.BYTES]);
         StringBuilder payloads = new StringBuilder();
@@ -161,11 +163,14 @@ public final class Requests {
                 .tableEpoch(1)
                 .collectionId(collectionId)
                 .knownIndex(knownIndex)
-                .groupId(DeleteEncoder.groupIdNullValue()).nameHash(0).isChecked(BooleanType.FALSE)
+                .groupId(DeleteEncoder.groupIdNullValue())
+                .nameHash(0)
+                .isChecked(BooleanType.FALSE)
                 .pointsCount(ids.length);
         for (long id : ids) {
-            points.next().expectedVersion(expectedVersion).id().high(0).low(id); }
-delete.putShardKey(new byte[0], 0, 0);
+            points.next().expectedVersion(expectedVersion).id().high(0).low(id);
+        }
+        delete.putShardKey(new byte[0], 0, 0);
         length = MessageHeaderEncoder.ENCODED_LENGTH + delete.encodedLength();
         expectedVersion = UpsertView.ANY_VERSION;
         return this;

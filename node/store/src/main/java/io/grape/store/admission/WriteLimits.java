@@ -1,4 +1,4 @@
-package io.grape.store.state;
+package io.grape.store.admission;
 
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
@@ -9,5 +9,6 @@ import io.grape.store.config.NodeLimits;
  * @param node limits on the size of a request
  * @param maxInFlightBytes maximum size of the commands that are in the log but not yet applied
  * @param disk the free space of the node
+ * @param heapBytes the maximum heap of the node; followers are assumed to have as much
  */
-public record WriteLimits(NodeLimits node, long maxInFlightBytes, DiskSpaceMonitor disk) {}
+public record WriteLimits(NodeLimits node, long maxInFlightBytes, DiskSpaceMonitor disk, long heapBytes) {}

@@ -1,0 +1,220 @@
+package io.grape.store.admission;
+
+import io.grape.codecs.BackPressure;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ImportRowsDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.UpdateEncoder;
+import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.platform.HotPath;
+import io.grape.query.update.PointDraft;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.apply.StorageAllowance;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.catalog.Collection;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.storage.CollectionStore;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a collection has space for a write. A committed entry must be applied, so a lack of space has to be
+ * detected before the append.
+ *
+ * <p>A budget is a hard limit, so its check assumes the maximum of writes in flight. The disk has a reserve, so its
+ * check counts only the {@code PendingWrites}. Thread-safe.
+ */
+public final class StorageAdmission {
+    /** Size of the write that {@link #probe} checks. */
+    private static final int PROBE_BYTES = 1 << 20;
+
+    private static final long MIN_EXTRA_BYTES = 1 << 20;
+    private static final long MAX_EXTRA_BYTES = 1L << 42;
+
+    /** The part of the free space that an update may take is 1 / this. The rest is for writes that follow it. */
+    private static final int HEADROOM_DIVISOR = 2;
+
+    private StorageAdmission() {}
+
+    @HotPath
+    static ErrorCode check(ProposedWrite write, WriteLimits limits) {
+        RequestView request = write.request();
+        return switch (write.operation()) {
+            case UPSERT ->
+                checkRows(
+                        write,
+                        limits,
+                        plainPointBytes(write.upsert().dimension()),
+                        request.hasShardKey() ? write.points().keyedId(0).toBytes().length : 0);
+            case IMPORT_ROWS -> checkRows(write, limits, importedRowBytes(request), 0);
+            case UPDATE -> allowUpdate(write, limits);
+            case CREATE_COLLECTION -> checkNewStore(request, limits.disk());
+            default -> ErrorCode.OK;
+        };
+    }
+
+    private static long importedRowBytes(RequestView request) {
+        return Math.max(
+                1, request.length() / request.decode(new ImportRowsDecoder()).rowCount());
+    }
+
+    /** A replica that cannot create the files of a committed collection must stop. */
+    private static ErrorCode checkNewStore(RequestView request, DiskSpaceMonitor disk) {
+        return disk.fitsEmptyStore()
+                ? ErrorCode.OK
+                : request.reject(ErrorCode.STORAGE_FULL, "creating a collection " + disk.describeShortage(0));
+    }
+
+    /**
+     * Checks the budgets and the disk. The writes in flight are assumed to have points like those of this one.
+     *
+     * @param pointBytes the minimum size of a point in the message
+     * @param keyBytes what each row stores about its shard key, which the message holds only once
+     */
+    @HotPath
+    private static ErrorCode checkRows(ProposedWrite write, WriteLimits limits, long pointBytes, int keyBytes) {
+        RequestView request = write.request();
+        DataStateMachine state = write.group().data();
+        long bytes =
+                request.length() + limits.maxInFlightBytes() + state.shards().incomingBytes();
+        long points = bytes / pointBytes;
+        ErrorCode code = write.collection().store().checkCapacity(points, bytes + points * keyBytes);
+        if (code != ErrorCode.OK) {
+            return request.reject(code, describeLimit(code, write.collection(), limits.node(), points));
+        }
+        return checkDisk(request, state, write.collection(), pointBytes, keyBytes);
+    }
+
+    /** Points the request at a copy of its frame that carries the leader's {@link StorageAllowance}. */
+    private static ErrorCode allowUpdate(ProposedWrite write, WriteLimits limits) {
+        RequestView request = write.request();
+        DataStateMachine state = write.group().data();
+        Collection collection = write.collection();
+        ErrorCode space = checkDisk(request, state, collection, PointDraft.fixedRowBytes(collection.schema()), 0);
+        // An update without vectors may need no space, which its allowance decides.
+        if (space == ErrorCode.BACK_PRESSURE || (space != ErrorCode.OK && write.pointsToIndex() > 0)) {
+            return space;
+        }
+        StorageAllowance allowance = measure(state, collection, request.length(), limits.maxInFlightBytes());
+        new UpdateEncoder()
+                .wrap(request.detach(), MessageHeaderEncoder.ENCODED_LENGTH)
+                .storageLimit(allowance.limit())
+                .isDiskLimit(allowance.isDiskLimit() ? BooleanType.TRUE : BooleanType.FALSE);
+        return ErrorCode.OK;
+    }
+
+    /** Returns {@code OK}, {@code STORAGE_FULL}, or {@code BACK_PRESSURE} if that depends on the writes in flight. */
+    @HotPath
+    private static ErrorCode checkDisk(
+            RequestView request, DataStateMachine state, Collection collection, long pointBytes, int keyBytes) {
+        long rowBytes = pointBytes + keyBytes;
+        long bytes = request.length() * rowBytes / pointBytes + state.shards().incomingBytes();
+        long pendingBytes = state.pendingWrites().bytes() * rowBytes / pointBytes;
+        if (fitsDisk(collection, bytes + pendingBytes, rowBytes)) {
+            return ErrorCode.OK;
+        }
+        return fitsDisk(collection, bytes, rowBytes)
+                ? BackPressure.DISK_SPACE.reject(request)
+                : request.reject(ErrorCode.STORAGE_FULL, describeDisk(collection, bytes, rowBytes));
+    }
+
+    /** Returns the error that an ordinary write to the collection would get on this node, or null. */
+    public static @Nullable GrapeException probe(DataStateMachine state, Collection collection, NodeLimits limits) {
+        long pointBytes = collection.dimension() > 0
+                ? plainPointBytes(collection.dimension())
+                : PointDraft.fixedRowBytes(collection.schema());
+        long bytes =
+                Math.min(PROBE_BYTES, limits.inFlightBytes()) + state.shards().incomingBytes();
+        long maxBytes = bytes + limits.inFlightBytes();
+        ErrorCode code = collection.store().checkCapacity(maxBytes / pointBytes, maxBytes);
+        if (code != ErrorCode.OK) {
+            return new GrapeException(code, describeLimit(code, collection, limits, maxBytes / pointBytes));
+        }
+        return fitsDisk(collection, bytes, pointBytes)
+                ? null
+                : new GrapeException(ErrorCode.STORAGE_FULL, describeDisk(collection, bytes, pointBytes));
+    }
+
+    /** Returns the size of a point without a payload in a plain upsert. */
+    @HotPath
+    private static long plainPointBytes(int dimension) {
+        return UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) dimension * Float.BYTES;
+    }
+
+    @HotPath
+    private static boolean fitsDisk(Collection collection, long bytes, long pointBytes) {
+        CollectionStore store = collection.store();
+        return store.disk().fits(store.growthBytes(Math.ceilDiv(bytes, pointBytes), bytes));
+    }
+
+    private static String describeDisk(Collection collection, long bytes, long pointBytes) {
+        CollectionStore store = collection.store();
+        return "writing to collection '" + collection.name() + "' "
+                + store.disk().describeShortage(store.growthBytes(Math.ceilDiv(bytes, pointBytes), bytes));
+    }
+
+    private static String describeLimit(ErrorCode code, Collection collection, NodeLimits limits, long points) {
+        String write =
+                "writing to collection '" + collection.name() + "', together with the writes that may be in flight, ";
+        if (code == ErrorCode.STORAGE_FULL) {
+            return write + collection.store().describeCeiling(points);
+        }
+        return write + "could exceed limits.budget-mib (" + (limits.budgetBytes() >> 20)
+                + ", shared by the groups) or limits.node-budget-mib (" + (limits.nodeBudgetBytes() >> 20)
+                + "); delete points, raise the budget, or lower limits.in-flight-mib ("
+                + (limits.inFlightBytes() >> 20) + ")";
+    }
+
+    /**
+     * Measures the free space of a collection on this node. An update that needs no space is always allowed.
+     *
+     * @param maxInFlightBytes maximum size of the other requests that may be in flight
+     */
+    private static StorageAllowance measure(
+            DataStateMachine state, Collection collection, long requestBytes, long maxInFlightBytes) {
+        // Read the total first. An update that finishes in between then counts twice instead of not at all.
+        long total = state.stores().updatedBytes().get();
+        long incoming = state.shards().incomingBytes();
+        long rowBytes = PointDraft.fixedRowBytes(collection.schema());
+        // Every group on the node may be about to apply the same operation.
+        int groups = estimateGroups(state.shards());
+        CollectionStore store = collection.store();
+
+        long maxPending = requestBytes + maxInFlightBytes;
+        long inBudget = allowedBytes(maxPending, extra -> {
+            long bytes = maxPending + incoming + extra;
+            return store.checkCapacity(bytes / rowBytes, bytes) == ErrorCode.OK
+                    && store.checkNodeCapacity(extra * groups) == ErrorCode.OK;
+        });
+        long pending = requestBytes + state.pendingWrites().bytes();
+        long onDisk = allowedBytes(
+                pending,
+                extra -> fitsDisk(collection, pending + incoming + extra, rowBytes)
+                        && store.disk().fits(extra * groups));
+        boolean isAtCeiling = store.checkCapacity(maxPending / rowBytes, maxPending) == ErrorCode.STORAGE_FULL;
+        return new StorageAllowance(total + Math.min(inBudget, onDisk), onDisk <= inBudget || isAtCeiling);
+    }
+
+    /** Returns the pending bytes plus a share of the most that fits besides, or 0 if not even they fit. */
+    private static long allowedBytes(long pendingBytes, LongPredicate fitsExtra) {
+        long allowed = 0;
+        for (long extra = 0;
+                extra <= MAX_EXTRA_BYTES && fitsExtra.test(HEADROOM_DIVISOR * extra);
+                extra = Math.max(MIN_EXTRA_BYTES, 2 * extra)) {
+            allowed = pendingBytes + extra;
+        }
+        return allowed;
+    }
+
+    private static int estimateGroups(OwnedShards shards) {
+        int owned = 0;
+        for (int shard = 0; shard < shards.shardCount(); shard++) {
+            owned += shards.checkShard(shard) == ErrorCode.NOT_OWNER ? 0 : 1;
+        }
+        return Math.ceilDiv(shards.shardCount(), Math.max(1, owned));
+    }
+}

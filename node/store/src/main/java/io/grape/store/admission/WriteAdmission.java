@@ -1,0 +1,236 @@
+package io.grape.store.admission;
+
+import io.grape.codecs.BackPressure;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.Operation;
+import io.grape.codecs.Principal;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.log.BatchHeap;
+import io.grape.model.update.Update;
+import io.grape.model.update.UpdateCost;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardHash;
+import io.grape.store.apply.Ownership;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.ownership.ListedPoints;
+import io.grape.store.ownership.OwnedShards;
+import io.grape.store.request.Rejections;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The checks that a write passes on the leader before it enters the log, in order. The first that fails determines the
+ * error. A new rule belongs here: it binds every client, and cannot change the meaning of a committed entry.
+ *
+ * <p>The checks read state that apply changes concurrently, so apply repeats those on which its outcome depends.
+ */
+public final class WriteAdmission {
+    /** The table epoch of a retry, which must reach the log to learn the outcome of an earlier attempt. */
+    private static final long CHECK_AT_APPLY_ONLY = 0;
+
+    /** Returns {@code OK} or the error, which it may also throw as a {@link GrapeException}. */
+    @FunctionalInterface
+    private interface Check {
+        ErrorCode test(ProposedWrite write);
+    }
+
+    private final HostedGroups groups;
+    private final WriteLimits limits;
+    private final StrictWrites strict;
+    private final ProposedWrite proposed = new ProposedWrite();
+    private final List<Check> checks;
+
+    /**
+     * Creates the checks of a node.
+     *
+     * @param callers gives the caller of a session
+     * @param access the check that writes share with reads: the scope of the caller's key and the group's feature version
+     */
+    public WriteAdmission(
+            HostedGroups groups,
+            WriteLimits limits,
+            LongFunction<Principal> callers,
+            BiFunction<RequestView, HostedGroup, ErrorCode> access) {
+        this.groups = groups;
+        this.limits = limits;
+        this.strict = new StrictWrites(groups, callers);
+        this.checks = List.of(
+                // May this replica accept a write from this caller?
+                WriteAdmission::checkLeadership,
+                write -> access.apply(write.request(), write.group()),
+                write -> checkBackupHold(write.request(), write.group()),
+                // Is the request valid?
+                this::checkEnvelope,
+                this::checkCollection,
+                this::checkContents,
+                // Can the group store it now?
+                WriteAdmission::checkMigration,
+                WriteAdmission::checkOwnership,
+                write -> StorageAdmission.check(write, limits),
+                // These spend an allowance, so they come last.
+                WriteAdmission::checkIndexingBacklog,
+                write -> strict.check(write.request(), write.group(), write.nowNs()));
+    }
+
+    /**
+     * Continues the list for an {@code Update} that has passed {@link #check}. The admission thread calls this, because
+     * decoding on the ingress thread would delay replication for all groups.
+     *
+     * @throws GrapeException if the update must be rejected
+     */
+    public void checkOperations(RequestView request, HostedGroup group) {
+        Collection collection = group.data().catalog().byId(request.collectionId());
+        if (collection == null) {
+            throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
+        }
+        BatchHeap heap =
+                UpdateChecks.heapShare(limits.heapBytes(), groups.dataGroups().size());
+        List<Update> operations = UpdateChecks.decode(request, heap);
+        heap.add(UpdateCost.check(operations));
+        UpdateChecks.checkFilters(operations, collection.schema());
+        UpdateChecks.checkSchema(request, operations, collection);
+        DamageCheck.check(operations, collection, group.data());
+        strict.checkUpdate(request, group, operations);
+    }
+
+    /**
+     * Runs the list, and returns {@code OK} or the error for the client. Ingress thread only.
+     *
+     * @param request if it is an {@code Update}, afterwards a copy of its frame that carries the storage allowance
+     */
+    @HotPath
+    public ErrorCode check(RequestView request, HostedGroup group, long nowNs) {
+        proposed.wrap(request, group, nowNs);
+        try {
+            for (int i = 0; i < checks.size(); i++) {
+                ErrorCode code = checks.get(i).test(proposed);
+                if (code != ErrorCode.OK) {
+                    return code;
+                }
+            }
+        } catch (GrapeException rejection) {
+            return reject(request, rejection);
+        }
+        group.state().pendingWrites().add(request.length());
+        return ErrorCode.OK;
+    }
+
+    private static ErrorCode reject(RequestView request, GrapeException rejection) {
+        return request.reject(rejection.code(), String.valueOf(rejection.getMessage()));
+    }
+
+    /** The other checks read local state, so a new leader must first apply the entries of earlier terms. */
+    @HotPath
+    private static ErrorCode checkLeadership(ProposedWrite write) {
+        HostedGroup group = write.group();
+        if (!group.status().isLeader()) {
+            return ErrorCode.NOT_LEADER;
+        }
+        boolean isCurrent = group.appliedIndex().getAsLong() >= group.status().readyIndex();
+        return isCurrent ? ErrorCode.OK : BackPressure.NEW_LEADER.reject(write.request());
+    }
+
+    /** Returns {@code OK} unless a backup holds writes back. A write that has waited since {@link #check} repeats this. */
+    @HotPath
+    public static ErrorCode checkBackupHold(RequestView request, HostedGroup group) {
+        return group.state().writeHold().isActive() ? BackPressure.BACKUP.reject(request) : ErrorCode.OK;
+    }
+
+    @HotPath
+    private ErrorCode checkEnvelope(ProposedWrite write) {
+        RequestView request = write.request();
+        if (request.length() > MessageLimits.MAX_ENTRY_BYTES) {
+            return tooLarge(request);
+        }
+        if (write.listsPoints()) {
+            if (request.hasShardKey() != ShardHash.isByKey(request.collectionId())) {
+                return Rejections.shardingMismatch(request);
+            }
+            // There is no maximum count, because an atomic write may fill its entry.
+            if (request.pointCount() == 0) {
+                return Rejections.invalidBatchSize(
+                        request, 0, "points", limits.node().maxBatchPoints());
+            }
+            write.readPoints();
+        }
+        return request.sequence() < 1
+                ? Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1)
+                : ErrorCode.OK;
+    }
+
+    private static ErrorCode tooLarge(RequestView request) {
+        return request.reject(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the write needs one log entry of " + request.length() + " bytes, but the maximum is "
+                        + MessageLimits.MAX_ENTRY_BYTES + "; use smaller payloads or vectors");
+    }
+
+    @HotPath
+    private ErrorCode checkCollection(ProposedWrite write) {
+        if (!write.changesPoints() || write.findCollection()) {
+            return ErrorCode.OK;
+        }
+        return groups.isCollectionPropagating(write.group(), write.request().collectionId())
+                ? BackPressure.CATALOG_CHANGE.reject(write.request())
+                : Rejections.unknownCollection(write.request());
+    }
+
+    /** Only the operation's handler can read the fields that are specific to its message. */
+    @HotPath
+    private ErrorCode checkContents(ProposedWrite write) {
+        return write.group().state().handlers().validate(write.request(), limits.node());
+    }
+
+    /** Slows down the writes to a shard that changes faster than its migration can copy it. */
+    @HotPath
+    private static ErrorCode checkMigration(ProposedWrite write) {
+        if (!write.changesPoints()) {
+            return ErrorCode.OK;
+        }
+        OwnedShards shards = write.group().data().shards();
+        return !shards.throttled().isEmpty() && reachesThrottledShard(write, shards)
+                ? BackPressure.MIGRATION.reject(write.request())
+                : ErrorCode.OK;
+    }
+
+    private static boolean reachesThrottledShard(ProposedWrite write, OwnedShards shards) {
+        if (write.listsPoints()) {
+            ListedPoints points = write.points();
+            return IntStream.range(0, points.count())
+                    .anyMatch(i -> shards.throttled().contains(points.shard(i, shards)));
+        }
+        // Imported rows are not decoded before the log, so they are assumed to reach every shard.
+        return write.operation() != Operation.UPDATE
+                || shards.throttled().containsAny(Ownership.shardsOf(write.request()));
+    }
+
+    @HotPath
+    private static ErrorCode checkOwnership(ProposedWrite write) {
+        RequestView request = write.request();
+        ErrorCode code = ErrorCode.OK;
+        if (write.operation() == Operation.UPDATE) {
+            code = Ownership.check(
+                    request, Ownership.shardsOf(request), write.group().data().shards());
+        } else if (write.listsPoints() && request.tableEpoch() != CHECK_AT_APPLY_ONLY) {
+            code = Ownership.check(write.points(), write.group().data().shards());
+        }
+        // After NOT_OWNER, the client sends a checked write with a new sequence number. The log must
+        // therefore record that outcome, or another attempt that is in transit could be applied as well.
+        return code == ErrorCode.NOT_OWNER && request.isChecked() ? ErrorCode.OK : code;
+    }
+
+    @HotPath
+    private static ErrorCode checkIndexingBacklog(ProposedWrite write) {
+        int points = write.pointsToIndex();
+        return points > 0 && write.collection().store().shouldThrottle(points)
+                ? BackPressure.INDEXING.reject(write.request())
+                : ErrorCode.OK;
+    }
+}
