@@ -209,11 +209,6 @@ public final class GraphIndexer implements AutoCloseable {
         return backlog() - quantizedRows <= READINESS_THRESHOLD_ROWS;
     }
 
-    /** Returns whether a search has scanned a large indexing backlog since the previous call. Indexing thread only. */
-    public boolean pollUnindexedRowsSearched() {
-        return storeGraph.unindexedCodes().getAndClearScanned();
-    }
-
     /** Returns whether the graph may have changed since its last checkpoint. Thread-safe. */
     public boolean isDirty() {
         return graph.isDirty();

@@ -167,7 +167,7 @@ public final class StrictRules {
         long points = part.stream()
                 .mapToLong(operation -> Updates.ids(operation).size())
                 .sum();
-        new RateLimiter(mode, Limit.WRITE_RATE_LIMIT).checkCapacity(points);
+        RateErrors.checkCapacity(Limit.WRITE_RATE_LIMIT, mode.limit(Limit.WRITE_RATE_LIMIT), points);
     }
 
     /** Checks the number of points in an upsert, without allocating. */

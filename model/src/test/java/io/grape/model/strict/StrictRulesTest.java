@@ -3,7 +3,6 @@ package io.grape.model.strict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.GrapeException;
 import io.grape.model.PointId;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.QueryCodec;
@@ -16,18 +15,15 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.StrictMode;
-import io.grape.model.schema.StrictMode.Limit;
 import io.grape.model.stage.Stage;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 class StrictRulesTest {
-    private static final long SECOND_NS = 1_000_000_000;
 
     /** The last two columns replace the {@code ?} in the body. */
     @ParameterizedTest
@@ -80,20 +76,6 @@ class StrictRulesTest {
     }
 
     @Test
-    void bucketStartsFullAndRefillsUpToOneMinute() {
-        var bucket = new RateLimiter(StrictMode.enabled(true).limit(Limit.READ_RATE_LIMIT, 7), Limit.READ_RATE_LIMIT);
-        for (long nowNs : new long[] {-5 * SECOND_NS, 1000 * SECOND_NS}) {
-            assertLimited(bucket, 8, nowNs, OptionalInt.empty());
-            for (int i = 0; i < 7; i++) {
-                bucket.acquire(1, nowNs);
-            }
-            assertLimited(bucket, 1, nowNs, OptionalInt.of(9));
-            assertLimited(bucket, 1, nowNs + 8 * SECOND_NS, OptionalInt.of(1));
-            bucket.acquire(1, nowNs + 9 * SECOND_NS);
-        }
-    }
-
-    @Test
     void readsCostTheirVectorsConditionsAndIds() {
         QueryRequest search = QueryCodec.decode(json("{query:[[1],[2],[3]],filter:{must:{has_id:[1,2]}}}"));
         List<PointId> ids = PointId.list(1, 2);
@@ -104,14 +86,6 @@ class StrictRulesTest {
         assertThat(ReadCost.of(Stage.Points.among(ids, QueryCodec.decode(json("{}")))))
                 .isEqualTo(2);
         assertThat(ReadCost.of(new Stage.Count(search.filter()))).isEqualTo(2);
-    }
-
-    private static void assertLimited(RateLimiter bucket, long tokens, long nowNs, OptionalInt seconds) {
-        assertThatThrownBy(() -> bucket.acquire(tokens, nowNs))
-                .isInstanceOfSatisfying(
-                        GrapeException.class,
-                        error ->
-                                assertThat(RateLimiter.retryAfterSeconds(error)).isEqualTo(seconds));
     }
 
     private static void check(CollectionSchema schema, String kind, JsonNode body) {

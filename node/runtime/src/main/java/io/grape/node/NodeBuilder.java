@@ -459,6 +459,7 @@ final class NodeBuilder {
                 () -> "the next journal segment "
                         + disk.describeShortage(journals.getLast().config().segmentBytes()),
                 new ForegroundLatency(telemetry.requests()),
+                workload.pressure(),
                 threads::withRole,
                 threads.startExecutor("admission", admissionCycles),
                 telemetry.budget().disk());
@@ -663,7 +664,7 @@ final class NodeBuilder {
         CheckpointSettings settings = config.journal().checkpoint();
         SnapshotSendLimiter sendLimits =
                 new SnapshotSendLimiter((long) settings.sendMibPerSecond() << 20, settings.sendStreams());
-        return new CheckpointResources(sendLimits, "grape-" + config.nodeId());
+        return new CheckpointResources(sendLimits, workload.pressure(), "grape-" + config.nodeId());
     }
 
     private NodeIdentity identity() {

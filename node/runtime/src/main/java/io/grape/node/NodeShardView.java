@@ -160,7 +160,7 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
                 monitor.migrations().seals().sumNs(),
                 monitor.migrations().seals().maxNs(),
                 monitor.migrations().throttle().bytesPerSecond(),
-                monitor.migrations().throttle().halvings());
+                monitor.migrations().throttle().pressure().halvings());
     }
 
     @Override

@@ -40,7 +40,7 @@ final class WorkloadSampler implements Agent {
         if (nowNs - lastSampleNs >= SAMPLE_INTERVAL_NS) {
             lastSampleNs = nowNs;
             workload.sample(writtenBytes.getAsLong(), queries.searches(), queries.isSearchRunning(), nowNs);
-            workload.sampleLateReads(queries.late());
+            workload.pressure().recordLateReads(queries.late(), nowNs);
         }
         return 0;
     }

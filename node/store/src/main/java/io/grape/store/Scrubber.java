@@ -1,5 +1,6 @@
 package io.grape.store;
 
+import io.grape.platform.RateLimiter;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Reason;
@@ -26,10 +27,11 @@ public final class Scrubber implements Agent {
     private final Supplier<List<HostedGroup>> groups;
     private final List<Target> otherFiles;
     private final long bytesPerSecond;
+    private final RateLimiter rate;
     private final NanoClock clock;
     private final ArrayDeque<Target> remaining = new ArrayDeque<>();
     private final AtomicLong verifiedBytes = new AtomicLong();
-    private long nextStepNs;
+    private long nextPassNs;
 
     /** Files that are verified in steps. */
     @FunctionalInterface
@@ -48,14 +50,15 @@ public final class Scrubber implements Agent {
         this.otherFiles = List.copyOf(otherFiles);
         this.groups = groups;
         this.bytesPerSecond = bytesPerSecond;
+        this.rate = new RateLimiter((double) bytesPerSecond, MAX_BURST_NS);
         this.clock = clock;
-        this.nextStepNs = clock.nanoTime() + PAUSE_BETWEEN_PASSES_NS;
+        this.nextPassNs = clock.nanoTime() + PAUSE_BETWEEN_PASSES_NS;
     }
 
     @Override
     public int doWork() {
         long nowNs = clock.nanoTime();
-        if (bytesPerSecond == 0 || nowNs - nextStepNs < 0) {
+        if (bytesPerSecond == 0 || nowNs - nextPassNs < 0) {
             return 0;
         }
         if (remaining.isEmpty()) {
@@ -68,17 +71,16 @@ public final class Scrubber implements Agent {
             }
             remaining.addAll(otherFiles);
         }
-        nextStepNs = nowNs - Math.min(nowNs - nextStepNs, MAX_BURST_NS);
-        while (!remaining.isEmpty() && nowNs - nextStepNs >= 0) {
+        while (!remaining.isEmpty() && rate.delayNs(STEP_BYTES, nowNs) == 0) {
             long bytes = remaining.getFirst().step(STEP_BYTES);
             if (bytes == 0) {
                 remaining.removeFirst();
             }
             verifiedBytes.addAndGet(bytes);
-            nextStepNs += TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
+            rate.reserve(bytes, nowNs);
         }
         if (remaining.isEmpty()) {
-            nextStepNs = nowNs + PAUSE_BETWEEN_PASSES_NS;
+            nextPassNs = nowNs + PAUSE_BETWEEN_PASSES_NS;
         }
         return 0;
     }

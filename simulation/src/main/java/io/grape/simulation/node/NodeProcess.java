@@ -19,6 +19,7 @@ import io.grape.server.session.SessionRegistry;
 import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualDisk;
 import io.grape.simulation.world.VirtualNetwork;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -102,6 +103,7 @@ final class NodeProcess {
                 _ -> defect == Defect.SYNC_REPORTED_EARLY ? journal::writtenPosition : journalSync::visiblePosition,
                 () -> "the disk is full",
                 new UnmeasuredLatency(),
+                new ClientPressure(),
                 _ -> List.of(),
                 Runnable::run,
                 DiskSpaceMonitor.UNLIMITED));

@@ -14,6 +14,7 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.grape.model.update.WriteVectors;
+import io.grape.platform.RateLimiter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -102,7 +103,7 @@ final class FileIngest {
         this.tracker = new BatchTracker(initialCheckpoint);
         this.maxInFlight = maxInFlight(settings, lanes);
         this.permits = new Semaphore(maxInFlight);
-        this.rateLimiter = new RateLimiter(System::nanoTime, settings.maxRate());
+        this.rateLimiter = new RateLimiter(settings.maxRate(), 0);
 
         this.batch = new LaneBatches(collection, plan, lanes);
         this.cursor = initialCheckpoint.position().cursor();
@@ -253,8 +254,8 @@ final class FileIngest {
         @Nullable BitSet[] rowsByLane = batch.rows();
         int writeCount =
                 (int) Arrays.stream(rowsByLane).filter(Objects::nonNull).count();
-        if (writeCount > 0 && rateLimiter.acquire(batch.pendingPoints())) {
-            lastProgressNs = System.nanoTime();
+        if (writeCount > 0) {
+            awaitRate(batch.pendingPoints());
         }
         awaitWindow(source, rejects);
         acquirePermits(writeCount, source, rejects);
@@ -271,6 +272,17 @@ final class FileIngest {
         }
         batch.clear();
         batchFirstRow = rows;
+    }
+
+    /** Blocks until the points may be sent. That time does not count as a stall. */
+    private void awaitRate(int points) {
+        long nowNs = System.nanoTime();
+        long deadlineNs = nowNs + rateLimiter.reserve(points, nowNs);
+        while (deadlineNs - nowNs > 0 && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(deadlineNs - nowNs);
+            nowNs = System.nanoTime();
+            lastProgressNs = nowNs;
+        }
     }
 
     private void write(long batchNumber, int lane) {

@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Sharding;
+import io.grape.platform.RateLimiter;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

@@ -10,9 +10,7 @@ import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.RowPosition;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.DenseVectors;
-import java.util.Objects;
 import java.util.function.Consumer;
-import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +23,6 @@ final class ColumnIndex {
     private final PointStore store;
     private final IndexConfig config;
     private final long maxBacklogRows;
-    private final IndexingThrottle throttle = new IndexingThrottle();
     private final Column column;
     private final Consumer<VectorsException> corruptionHandler;
     private volatile @Nullable GraphIndexer indexer;
@@ -271,29 +268,6 @@ final class ColumnIndex {
         }
         keyRecords = records;
         return examinedRows - records >= config.minRows();
-    }
-
-    /**
-     * Takes one turn and returns the work count. While the {@link IndexingThrottle} pauses indexing, only quantizes
-     * new rows. Builder thread only.
-     */
-    int indexWithThrottling(NanoClock clock) {
-        GraphIndexer graphIndexer = Objects.requireNonNull(indexer, "a collection with a backlog must have an indexer");
-        long nowNs = clock.nanoTime();
-        if (throttle.isUpdateDue(nowNs)) {
-            throttle.update(
-                    store.rowCount(),
-                    graphIndexer.indexedRows(),
-                    graphIndexer.pollUnindexedRowsSearched() && !isBacklogHalfFull(),
-                    nowNs);
-        }
-        if (throttle.isPaused(nowNs)) {
-            graphIndexer.quantizeUnindexedRows();
-            return 0;
-        }
-        int workCount = buildWork(rowsPerTurn());
-        throttle.recordWork(nowNs, clock.nanoTime());
-        return workCount;
     }
 
     /** Suspends indexing if the error means that space ran out; otherwise rethrows it. */

@@ -5,11 +5,10 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.Arrays;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Agent that inserts new rows into the graphs of all registered collections, which take turns in each duty cycle.
- * Write bursts are throttled by {@link IndexingThrottle}.
+ * An {@link IndexingPolicy} decides when it yields.
  *
  * <p>{@link #add}, {@link #pause} and {@link #resume} may be called from any thread. Other methods run on the builder
  * thread unless noted.
@@ -28,7 +27,6 @@ public final class IndexBuilder implements Agent {
     private volatile ColumnIndex[] indexes = {};
 
     private volatile boolean paused;
-    private volatile boolean hasSpareCores;
     private volatile boolean expectsSearches;
     private volatile boolean isReady;
 
@@ -90,9 +88,6 @@ public final class IndexBuilder implements Agent {
      * @param workerId number of the thread, from 2; the builder is thread 1
      */
     public IndexWorker newWorker(int workerId) {
-        if (workerId > 2) {
-            hasSpareCores = true;
-        }
         return new IndexWorker(() -> indexes, policy, workerId);
     }
 
@@ -127,9 +122,7 @@ public final class IndexBuilder implements Agent {
         if (expectsSearches) {
             index.expectSearches();
         }
-        return hasSpareCores
-                ? index.buildWork(index.rowsPerTurn())
-                : index.indexWithThrottling(SystemNanoClock.INSTANCE);
+        return index.buildWork(index.rowsPerTurn());
     }
 
     private void removeIfUnusable(ColumnIndex index, VectorsException e) {

@@ -17,7 +17,7 @@ public interface IndexingPolicy {
      */
     boolean mayIndex(long unindexedBytes, long maxUnindexedBytes);
 
-    /** Returns whether work that no search depends on should pause, because reads are late. */
+    /** Returns whether work that no search depends on should pause, because clients are delayed. */
     default boolean shouldYield() {
         return false;
     }

@@ -59,8 +59,6 @@ public final class UnindexedCodes {
     /** Set once searches are expected. Write-only collections and compaction targets need no codes. */
     private volatile boolean enabled;
 
-    private volatile boolean wasScanned;
-
     public UnindexedCodes(VectorGraph graph, RowVectors rows) {
         this.rows = rows;
         this.codeWriter = new EagerCodeWriter(graph, rows);
@@ -153,21 +151,6 @@ public final class UnindexedCodes {
      */
     public int coveredEnd(int indexedRows) {
         return Math.max(indexedRows, windowAcquire().endAcquire());
-    }
-
-    /** Records that a search used the codes. */
-    @HotPath
-    void markScanned() {
-        if (!wasScanned) {
-            wasScanned = true;
-        }
-    }
-
-    /** Returns whether a search has used the codes since the last call. Builder thread only. */
-    public boolean getAndClearScanned() {
-        boolean previous = wasScanned;
-        wasScanned = false;
-        return previous;
     }
 
     /** Returns the number of {@link FastScan} groups per code. */

@@ -133,7 +133,6 @@ public final class UnindexedScanner implements AutoCloseable {
     @HotPath
     public void prepare(int ef, WorkMeter workMeter) {
         meter = workMeter;
-        codes.markScanned();
         float[] query = graph.transformedQuery();
         float squared = 0;
         float total = 0;

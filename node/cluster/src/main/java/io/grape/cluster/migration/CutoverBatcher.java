@@ -1,6 +1,6 @@
 package io.grape.cluster.migration;
 
-import io.grape.shards.migration.MigrationThrottle.ClientLoad;
+import io.grape.store.capacity.ClientPressure.ClientLoad;
 import io.grape.store.ownership.OwnedShards;
 import java.util.HashMap;
 import java.util.HashSet;

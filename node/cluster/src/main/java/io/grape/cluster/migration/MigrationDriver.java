@@ -183,7 +183,7 @@ public final class MigrationDriver implements PeriodicTask {
         if (!activeMigrations.equals(previous)) {
             cleanUpFinished(previous, nowNs);
         }
-        cutoverBatcher.startPoll(nowNs, meter.throttle().clientLoad());
+        cutoverBatcher.startPoll(nowNs, meter.throttle().pressure().clientLoad());
         for (MigrationTable.Entry entry : activeMigrations) {
             work += isFullPoll || sealedShards.contains(entry.shard()) ? advance(entry, nowNs) : 0;
         }

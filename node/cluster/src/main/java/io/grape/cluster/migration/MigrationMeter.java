@@ -1,6 +1,6 @@
 package io.grape.cluster.migration;
 
-import io.grape.shards.migration.MigrationThrottle;
+import io.grape.store.capacity.ClientPressure;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -15,6 +15,7 @@ public record MigrationMeter(MigrationThrottle throttle, SealStats seals, LongAd
 
     /** Returns a meter with no rate limit. */
     public static MigrationMeter unlimited() {
-        return new MigrationMeter(new MigrationThrottle(UNLIMITED_RATE, 0), new SealStats(), new LongAdder());
+        return new MigrationMeter(
+                new MigrationThrottle(UNLIMITED_RATE, new ClientPressure()), new SealStats(), new LongAdder());
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.cluster.monitor;
 
-import io.grape.shards.migration.MigrationThrottle;
+import io.grape.store.capacity.ClientPressure;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -28,7 +28,7 @@ public final class MonitorAgent implements Agent {
 
     private final Supplier<List<MonitoredReplica>> replicas;
     private final LoadSampler sampler;
-    private final MigrationThrottle throttle;
+    private final ClientPressure pressure;
     private final RequestLatency latency;
     private final BooleanSupplier isMigrating;
     private final NanoClock clock;
@@ -42,13 +42,13 @@ public final class MonitorAgent implements Agent {
     MonitorAgent(
             Supplier<List<MonitoredReplica>> replicas,
             LoadSampler sampler,
-            MigrationThrottle throttle,
+            ClientPressure pressure,
             RequestLatency latency,
             BooleanSupplier isMigrating,
             NanoClock clock) {
         this.replicas = replicas;
         this.sampler = sampler;
-        this.throttle = throttle;
+        this.pressure = pressure;
         this.latency = latency;
         this.isMigrating = isMigrating;
         this.clock = clock;
@@ -94,10 +94,10 @@ public final class MonitorAgent implements Agent {
     /** Extends the measurement window at low request rates, so that the percentile is meaningful. */
     private void sampleLatency(long nowNs) {
         latency.sample();
-        if (latency.requests() < MigrationThrottle.MIN_REQUESTS && nowNs - windowStartNs < MAX_LATENCY_WINDOW_NS) {
+        if (latency.requests() < ClientPressure.MIN_REQUESTS && nowNs - windowStartNs < MAX_LATENCY_WINDOW_NS) {
             return;
         }
-        throttle.recordLatency(latency.p99Ns(), latency.requests(), isMigrating.getAsBoolean());
+        pressure.recordLatency(latency.p99Ns(), latency.requests(), isMigrating.getAsBoolean());
         latency.startInterval();
         windowStartNs = nowNs;
     }

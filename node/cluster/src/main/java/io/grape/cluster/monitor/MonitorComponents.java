@@ -2,10 +2,11 @@ package io.grape.cluster.monitor;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.MigrationMeter;
+import io.grape.cluster.migration.MigrationThrottle;
 import io.grape.cluster.migration.SealStats;
 import io.grape.cluster.rebalance.RebalanceSettings;
 import io.grape.shards.health.FailureDetectorConfig;
-import io.grape.shards.migration.MigrationThrottle;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.PerReplica;
@@ -32,6 +33,7 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
      * @param cluster the state of the metadata group
      * @param leaderChanges a counter that increases whenever a group's leader changes
      * @param latency latency of client requests
+     * @param pressure receives that latency, and slows migrations
      * @param threads returns the started threads of a role
      */
     public record Sources(
@@ -40,6 +42,7 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
             LongSupplier leaderChanges,
 
             RequestLatency latency,
+            ClientPressure pressure,
             Function<String, List<Thread>> threads) {}
 
     /**
@@ -59,7 +62,8 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
                 shards,
                 () -> new LoadSampler.Workers(
                         sources.threads().apply("query"), sources.threads().apply("apply")));
-        MigrationThrottle throttle = new MigrationThrottle((long) settings.mibPerSecond() << MIB_SHIFT, nowNs);
+        MigrationThrottle throttle =
+                new MigrationThrottle((long) settings.mibPerSecond() << MIB_SHIFT, sources.pressure());
         FailureDetectorConfig defaults = FailureDetectorConfig.DEFAULT;
         FailureDetectorConfig detector = new FailureDetectorConfig(
                 defaults.threshold(),
@@ -81,7 +85,7 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
         MonitorAgent agent = new MonitorAgent(
                 replicas,
                 sampler,
-                throttle,
+                sources.pressure(),
                 sources.latency(),
                 () -> !sources.cluster().activeMigrations().isEmpty(),
                 clock);

@@ -2,7 +2,7 @@ package io.grape.cluster.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.shards.migration.MigrationThrottle.ClientLoad;
+import io.grape.store.capacity.ClientPressure.ClientLoad;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

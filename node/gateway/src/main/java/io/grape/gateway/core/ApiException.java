@@ -3,7 +3,7 @@ package io.grape.gateway.core;
 import io.grape.client.collection.UpdateException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.strict.RateLimiter;
+import io.grape.model.strict.RateErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,7 +101,7 @@ public final class ApiException extends RuntimeException {
 
     private static ApiException tooManyRequests(GrapeException error, String text) {
         int seconds = error.code() == ErrorCode.RATE_LIMITED
-                ? RateLimiter.retryAfterSeconds(error).orElse(0)
+                ? RateErrors.retryAfterSeconds(error).orElse(0)
                 : 1;
         return new ApiException(429, "Rate limiting exceeded: " + text, seconds);
     }

@@ -1,6 +1,7 @@
 package io.grape.query.trace;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.RateLimiter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -37,8 +38,7 @@ public final class RequestTracer {
     private final AtomicLong slowRequests = new AtomicLong();
     private final AtomicLong suppressed = new AtomicLong();
 
-    /** The time at which a whole burst is allowed again, as in the generic cell rate algorithm (ITU-T I.371). */
-    private final AtomicLong refilledNs;
+    private final RateLimiter lines = new RateLimiter(1e9 / LINE_INTERVAL_NS, BURST_LINES * LINE_INTERVAL_NS);
 
     /**
      * Creates a tracer. All arguments must be thread-safe.
@@ -52,7 +52,6 @@ public final class RequestTracer {
         this.arrivals = arrivals;
         this.collectionNames = collectionNames;
         this.log = log;
-        this.refilledNs = new AtomicLong(clock.nanoTime());
     }
 
     /** Returns a tracer that only counts rows, for use outside a running node. */
@@ -77,23 +76,10 @@ public final class RequestTracer {
 
     void onSlowRequest(RequestTrace trace, long nowNs) {
         slowRequests.incrementAndGet();
-        if (tryAcquireLine(nowNs)) {
+        if (lines.tryAcquire(1, nowNs)) {
             log.accept("Slow request: " + trace.describe(nowNs) + " suppressed=" + suppressed.getAndSet(0));
         } else {
             suppressed.incrementAndGet();
-        }
-    }
-
-    private boolean tryAcquireLine(long nowNs) {
-        while (true) {
-            long currentNs = refilledNs.get();
-            long debtNs = Math.max(0, currentNs - nowNs) + LINE_INTERVAL_NS;
-            if (debtNs > BURST_LINES * LINE_INTERVAL_NS) {
-                return false;
-            }
-            if (refilledNs.compareAndSet(currentNs, nowNs + debtNs)) {
-                return true;
-            }
         }
     }
 }

@@ -38,6 +38,7 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.shards.health.Problem;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -73,7 +74,8 @@ public final class NodeAssembly {
      * @param sessionPolicy creates session ids and authenticates clients
      * @param durablePosition returns, by pipeline, the journal position up to which writes count as durable
      * @param journalFull supplies the error message for a journal that has no disk space
-     * @param latency latency of client requests, by which migrations are throttled
+     * @param latency latency of client requests
+     * @param pressure receives that latency, and slows migrations
      * @param threads returns the started threads of a role
      * @param admission validates updates for the ingress thread, one at a time
      * @param disk the free space of the node
@@ -85,6 +87,7 @@ public final class NodeAssembly {
             IntFunction<LongSupplier> durablePosition,
             Supplier<String> journalFull,
             RequestLatency latency,
+            ClientPressure pressure,
             Function<String, List<Thread>> threads,
             Executor admission,
             DiskSpaceMonitor disk) {}
@@ -190,7 +193,7 @@ public final class NodeAssembly {
                 settings.nodeId(),
                 ports.sessionPolicy());
         var sources = new MonitorComponents.Sources(
-                groups, replicas.cluster(), this::leaderChanges, ports.latency(), ports.threads());
+                groups, replicas.cluster(), this::leaderChanges, ports.latency(), ports.pressure(), ports.threads());
         int heartbeatMs = (int) TimeUnit.NANOSECONDS.toMillis(settings.timing().heartbeatIntervalNs());
         var monitoring = MonitorComponents.of(settings.nodeId(), heartbeatMs, settings.balance(), sources, clock);
         monitoring.monitor().peers().observe(metadata);

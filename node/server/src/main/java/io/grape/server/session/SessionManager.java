@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.SessionCredentialsDecoder;
 import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.platform.HotPath;
+import io.grape.platform.RateLimiter;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.server.metrics.RequestMetrics;
 import io.grape.server.security.Authenticator;
@@ -71,13 +72,12 @@ public final class SessionManager implements AutoCloseable {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SessionEventEncoder event = new SessionEventEncoder();
     private final SessionPolicy policy;
+    private final RateLimiter rejections;
     private final Int2IntHashMap notifiedLeaders = new Int2IntHashMap(Integer.MIN_VALUE);
     private List<MemberConfig> notifiedMembers;
     private long clusterId;
     private long lastLeaderPollNs;
     private long keysGeneration;
-    private long failureWindowStartNs;
-    private int failuresInWindow;
     private volatile long failedAuthentications;
     private volatile long rejectedConnects;
 
@@ -106,6 +106,7 @@ public final class SessionManager implements AutoCloseable {
         this.limits = limits;
         this.nodeId = nodeId;
         this.policy = policy;
+        this.rejections = new RateLimiter(policy.failuresPerSecond(), SECOND_NS);
         this.keysGeneration = policy.authenticator().generation();
     }
 
@@ -267,11 +268,7 @@ public final class SessionManager implements AutoCloseable {
 
     /** Adds a session that only delivers a rejection, if the rate limit allows a response. */
     private void reject(long clientId, long correlationId, ErrorCode code, long nowNs) {
-        if (failuresInWindow == 0 || nowNs - failureWindowStartNs >= SECOND_NS) {
-            failureWindowStartNs = nowNs;
-            failuresInWindow = 0;
-        }
-        if (failuresInWindow++ < policy.failuresPerSecond()) {
+        if (rejections.tryAcquire(1, nowNs)) {
             ClientEgress egress = transport.openEgress(false);
             Session session = new Session(
                     newId(false),

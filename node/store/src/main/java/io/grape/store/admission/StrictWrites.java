@@ -14,7 +14,7 @@ import io.grape.model.key.StoredIds;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.StrictMode.Limit;
-import io.grape.model.strict.RateLimiter;
+import io.grape.model.strict.RateErrors;
 import io.grape.model.strict.StrictRules;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
@@ -127,7 +127,7 @@ final class StrictWrites {
             // Once a part of an update is applied, the others have no name hash. They must wait, or each repetition
             // of the update would spend the new tokens on that part again.
             boolean isLaterPart = request.isChecked() && request.nameHash() == RequestView.ANY_NAME;
-            if (isLaterPart && RateLimiter.retryAfterSeconds(limited).isPresent()) {
+            if (isLaterPart && RateErrors.retryAfterSeconds(limited).isPresent()) {
                 throw new GrapeException(
                         ErrorCode.BACK_PRESSURE,
                         BackPressure.RATE_LIMIT.message(String.valueOf(limited.getMessage())),

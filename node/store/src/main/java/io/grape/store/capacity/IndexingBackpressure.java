@@ -64,7 +64,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
     @Override
     public boolean mayIndex(long unindexedBytes, long maxUnindexedBytes) {
         // Every search scans the backlog, so delaying a large one would add to the overload.
-        if (workload.shouldYield() && unindexedBytes < Math.min(duringSearchBytes, maxUnindexedBytes / 2)) {
+        if (shouldYield() && unindexedBytes < Math.min(duringSearchBytes, maxUnindexedBytes / 2)) {
             return false;
         }
         if (!workload.isBulkLoading()) {
@@ -76,7 +76,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
 
     @Override
     public boolean shouldYield() {
-        return workload.shouldYield();
+        return workload.pressure().shouldYield();
     }
 
     @Override
@@ -99,11 +99,6 @@ public final class IndexingBackpressure implements IndexingPolicy {
         private long lastAdmittedNs;
 
         private Gate() {}
-
-        /** Returns whether reads are waiting too long for the node's query workers. Thread-safe. */
-        public boolean hasLateReads() {
-            return workload.hasLateReads();
-        }
 
         /**
          * Returns whether a write must wait, which it may if the backlog is full or during a bulk load

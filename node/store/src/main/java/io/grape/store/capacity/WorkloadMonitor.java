@@ -27,13 +27,7 @@ public final class WorkloadMonitor {
     private static final long SEARCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long SEARCH_GAP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final long LATE_READ_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** Not a round number, so that a thread which wakes periodically cannot miss every turn. */
-    private static final long TURN_NS = 1 << 23;
-
-    /** While reads are late, background work runs at its normal rate divided by this. */
-    public static final int BACKGROUND_SLOWDOWN = 4;
-
+    private final ClientPressure pressure = new ClientPressure();
     private boolean initialized;
     private long windowStartNs;
     private long windowStartBytes;
@@ -43,10 +37,6 @@ public final class WorkloadMonitor {
     private long bulkStartNs;
     private long lastSearchNs;
     private long lastSampleNs;
-    private long lastLateReads;
-    private long lastLateReadNs;
-    private volatile boolean hasLateReads;
-    private volatile boolean isBackgroundTurn;
     private volatile boolean bulkLoading;
     private volatile boolean recentSearches;
     private volatile boolean searching;
@@ -93,27 +83,9 @@ public final class WorkloadMonitor {
         }
     }
 
-    /** Adds the total number of reads that waited too long for a worker to the last sample. Sampling thread only. */
-    public void sampleLateReads(long lateReads) {
-        if (lateReads != lastLateReads) {
-            lastLateReads = lateReads;
-            lastLateReadNs = lastSampleNs;
-            hasLateReads = true;
-        }
-        if (hasLateReads) {
-            isBackgroundTurn = (lastSampleNs / TURN_NS) % BACKGROUND_SLOWDOWN == 0;
-            hasLateReads = lastSampleNs - lastLateReadNs <= LATE_READ_TIMEOUT_NS;
-        }
-    }
-
-    /** Returns whether a read was late in the last 500 ms. Thread-safe. */
-    boolean hasLateReads() {
-        return hasLateReads;
-    }
-
-    /** Returns whether background work should pause now, as it does most of the time while reads are late. Thread-safe. */
-    boolean shouldYield() {
-        return hasLateReads && !isBackgroundTurn;
+    /** Returns the signal by which background work yields. */
+    public ClientPressure pressure() {
+        return pressure;
     }
 
     /** Records an admitted batch that has not reached the journal yet. Sampling thread only. */

@@ -1,12 +1,13 @@
 package io.grape.store.checkpoint;
 
+import io.grape.store.capacity.ClientPressure;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
  * Pauses between a checkpoint's syncs to leave disk bandwidth for the journal, but only while the checkpoint outpaces
- * the journal.
+ * the journal. {@link ClientPressure} lengthens the pauses.
  *
  * <p>A fixed rate would be unstable. Each checkpoint must sync what was written during the previous one, so under a
  * higher write rate checkpoints would take ever longer and the journal would grow without bound.
@@ -21,6 +22,7 @@ final class CheckpointThrottle implements IntConsumer {
     private static final int MIN_SYNC_RATIO = 2;
 
     private final LongSupplier journalPosition;
+    private final ClientPressure pressure;
     private final LongConsumer pause;
     private final long startPosition;
     private long syncedBytes;
@@ -31,8 +33,9 @@ final class CheckpointThrottle implements IntConsumer {
      * @param journalPosition total bytes written to the journal by all groups
      * @param pause sleeps for the given number of nanoseconds
      */
-    CheckpointThrottle(LongSupplier journalPosition, LongConsumer pause) {
+    CheckpointThrottle(LongSupplier journalPosition, ClientPressure pressure, LongConsumer pause) {
         this.journalPosition = journalPosition;
+        this.pressure = pressure;
         this.pause = pause;
         this.startPosition = journalPosition.getAsLong();
     }
@@ -42,7 +45,7 @@ final class CheckpointThrottle implements IntConsumer {
     public void accept(int bytes) {
         syncedBytes += bytes;
         if (syncedBytes >= MIN_SYNC_RATIO * (journalPosition.getAsLong() - startPosition)) {
-            pause.accept(PAUSE_PER_BYTE_NS * bytes);
+            pause.accept((long) (pressure.maintenanceSlowdown() * PAUSE_PER_BYTE_NS * bytes));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -37,6 +38,7 @@ public final class CheckpointWriter {
     private final CheckpointVerifier verifier;
     private final CheckpointStep.Listener stepListener;
     private final LongSupplier journalPosition;
+    private final ClientPressure pressure;
 
     /**
      * @param verifier verifies the recovered checkpoint before it is replaced
@@ -46,11 +48,13 @@ public final class CheckpointWriter {
             CheckpointDirectory directory,
             CheckpointVerifier verifier,
             CheckpointStep.Listener stepListener,
-            LongSupplier journalPosition) {
+            LongSupplier journalPosition,
+            ClientPressure pressure) {
         this.directory = directory;
         this.verifier = verifier;
         this.stepListener = stepListener;
         this.journalPosition = journalPosition;
+        this.pressure = pressure;
     }
 
     /**
@@ -72,7 +76,7 @@ public final class CheckpointWriter {
                     capture.index());
             return null;
         }
-        CheckpointThrottle throttle = new CheckpointThrottle(journalPosition, pause);
+        CheckpointThrottle throttle = new CheckpointThrottle(journalPosition, pressure, pause);
         Map<String, StoreSection> previousSections = sectionsByDirectory(newest);
         List<StoreImage> images = new ArrayList<>();
         for (StoreSection store : capture.stores()) {

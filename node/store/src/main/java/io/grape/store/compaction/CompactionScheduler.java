@@ -1,6 +1,7 @@
 package io.grape.store.compaction;
 
 import io.grape.codecs.GrapeException;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.catalog.Collection;
 import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.store.checkpoint.StoreOpener;
@@ -55,6 +56,7 @@ public final class CompactionScheduler {
     private static final long CUTOVER_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final StateMachine machine;
+    private final ClientPressure pressure;
     private final StoreOpener opener;
     private final CheckpointDirectory directory;
     private final NanoClock clock;
@@ -90,6 +92,7 @@ public final class CompactionScheduler {
      */
     public CompactionScheduler(
             StateMachine machine,
+            ClientPressure pressure,
             StoreOpener opener,
             CheckpointDirectory directory,
             NanoClock clock,
@@ -100,6 +103,7 @@ public final class CompactionScheduler {
         this.window = window;
         this.retiredStores = retiredStores;
         this.machine = machine;
+        this.pressure = pressure;
         this.opener = opener;
         this.directory = directory;
         this.clock = clock;
@@ -245,7 +249,7 @@ public final class CompactionScheduler {
                 source,
                 target,
                 compaction,
-                new CompactionThrottle(nowNs, compaction.sourceWrites()),
+                new CompactionThrottle(pressure, compaction.sourceWrites()),
                 nowNs);
         LOG.info(
                 "Compaction started: collection={} rows={} liveRows={}",
@@ -265,8 +269,7 @@ public final class CompactionScheduler {
         if (!job.compaction().isReady() && nowNs - job.startNs() < ID_MAP_TIMEOUT_NS) {
             return 0;
         }
-        int budget = job.throttle()
-                .acquire(nowNs, job.compaction().sourceWrites(), job.source().hasLateReads());
+        int budget = job.throttle().acquire(nowNs, job.compaction().sourceWrites());
         if (budget == 0) {
             return 0;
         }

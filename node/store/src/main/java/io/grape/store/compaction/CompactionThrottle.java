@@ -1,45 +1,42 @@
 package io.grape.store.compaction;
 
-import io.grape.store.capacity.WorkloadMonitor;
+import io.grape.platform.RateLimiter;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.vectors.StoreCompaction;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Limits a {@link StoreCompaction} to 32 rows per millisecond, plus two for each row written so that it catches up.
- * Unthrottled, compaction would occupy a core on all replicas at about the same time. While reads are late, the fixed
- * part of the rate drops to a quarter.
+ * Unthrottled, compaction would occupy a core on all replicas at about the same time. {@link ClientPressure} slows the fixed
+ * part of the rate.
  *
  * <p>Confined to the apply thread.
  */
 final class CompactionThrottle {
-    private static final int MIN_BUDGET = 32 * StoreCompaction.COPY_COST;
-    private static final int MAX_BUDGET = 512 * StoreCompaction.COPY_COST;
-    private static final long MILLISECOND_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** Long enough to earn the minimum budget at the reduced rate. */
-    private static final long MAX_ACCRUAL_NS = WorkloadMonitor.BACKGROUND_SLOWDOWN * MILLISECOND_NS;
+    private static final int ROWS_PER_SECOND = 32_000;
+    private static final int MIN_ROWS = 32;
+    private static final int MAX_ROWS = 512;
 
-    private long lastGrantNs;
-    private long rowsAtLastGrant;
+    private final RateLimiter rate = new RateLimiter(ROWS_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(4));
+    private final ClientPressure pressure;
+    private long writesAtLastGrant;
 
-    /** @param rows the current {@link StoreCompaction#sourceWrites} */
-    CompactionThrottle(long nowNs, long rows) {
-        this.lastGrantNs = nowNs;
-        this.rowsAtLastGrant = rows;
+    /** @param writes the current {@link StoreCompaction#sourceWrites} */
+    CompactionThrottle(ClientPressure pressure, long writes) {
+        this.pressure = pressure;
+        this.writesAtLastGrant = writes;
     }
 
     /** Returns the work budget available now, in row visits, or 0. Budget above the maximum is not carried over. */
-    int acquire(long nowNs, long rows, boolean hasLateReads) {
-        long elapsedNs = Math.min(nowNs - lastGrantNs, MAX_ACCRUAL_NS);
-        if (hasLateReads) {
-            elapsedNs /= WorkloadMonitor.BACKGROUND_SLOWDOWN;
+    int acquire(long nowNs, long writes) {
+        long rows = 2 * (writes - writesAtLastGrant);
+        while (rate.tryAcquire((long) (MIN_ROWS * pressure.maintenanceSlowdown()), nowNs)) {
+            rows += MIN_ROWS;
         }
-        long budget =
-                elapsedNs * MIN_BUDGET / MILLISECOND_NS + 2 * (rows - rowsAtLastGrant) * StoreCompaction.COPY_COST;
-        if (budget < MIN_BUDGET) {
+        if (rows < MIN_ROWS) {
             return 0;
         }
-        lastGrantNs = nowNs;
-        rowsAtLastGrant = rows;
-        return (int) Math.min(budget, MAX_BUDGET);
+        writesAtLastGrant = writes;
+        return (int) Math.min(rows, MAX_ROWS) * StoreCompaction.COPY_COST;
     }
 }

@@ -3,6 +3,7 @@ package io.grape.store.recovery;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.store.checkpoint.Checkpoint;
 import io.grape.store.checkpoint.CheckpointDirectory;
@@ -106,7 +107,11 @@ public final class StoredCheckpoints {
         var directory =
                 new CheckpointDirectory(group.manifests(), group.collections(), files, CheckpointStep.Listener.NONE);
         var writer = new CheckpointWriter(
-                directory, new CheckpointVerifier(null, directory), CheckpointStep.Listener.NONE, () -> 0);
+                directory,
+                new CheckpointVerifier(null, directory),
+                CheckpointStep.Listener.NONE,
+                () -> 0,
+                new ClientPressure());
         return summary(Objects.requireNonNull(writer.write(capture, null, () -> false, _ -> {}))
                 .manifest());
     }

@@ -1,6 +1,7 @@
 package io.grape.store.replica;
 
 import io.grape.platform.CpuAffinity;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.OnDemandPool;
 import io.grape.store.snapshot.SnapshotBlockCache;
 import io.grape.store.snapshot.SnapshotSendLimiter;
@@ -21,20 +22,27 @@ public final class CheckpointResources implements AutoCloseable {
     static final int CONCURRENCY = 4;
 
     private final SnapshotSendLimiter sendLimiter;
+    private final ClientPressure pressure;
     private final Map<Integer, SnapshotBlockCache> blockCaches = new ConcurrentHashMap<>();
     private final ExecutorService writers;
     private final ExecutorService verifiers;
 
     /**
      * @param sendLimiter node-wide limits on sending snapshots
+     * @param pressure slows checkpoints and compaction
      * @param name prefix for thread names
      */
-    public CheckpointResources(SnapshotSendLimiter sendLimiter, String name) {
+    public CheckpointResources(SnapshotSendLimiter sendLimiter, ClientPressure pressure, String name) {
         this.sendLimiter = sendLimiter;
+        this.pressure = pressure;
 
         // Keep these threads alive, because starting one would block the apply thread that submits the task.
         this.writers = Executors.newFixedThreadPool(CONCURRENCY, CpuAffinity.unboundThreads(name + "-checkpoints"));
         this.verifiers = OnDemandPool.create(CONCURRENCY, name + "-verifier");
+    }
+
+    ClientPressure pressure() {
+        return pressure;
     }
 
     SnapshotSendLimiter sendLimiter() {

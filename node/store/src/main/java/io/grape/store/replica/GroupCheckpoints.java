@@ -122,6 +122,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.journal().config().nodeId(), setup.log().groupId());
         compactions = new CompactionScheduler(
                 setup.machine(),
+                setup.shared().pressure(),
                 setup.opener(),
                 directory,
                 setup.clock(),
@@ -129,7 +130,12 @@ public final class GroupCheckpoints implements AutoCloseable {
                 window,
                 setup.journal()::releaseFreeSegments);
         checkpointer = new Checkpointer(
-                new CheckpointWriter(directory, verifier, setup.stepListener(), setup.journal()::writtenPosition),
+                new CheckpointWriter(
+                        directory,
+                        verifier,
+                        setup.stepListener(),
+                        setup.journal()::writtenPosition,
+                        setup.shared().pressure()),
                 compactions::directories,
                 recovered,
                 this::onFailure,

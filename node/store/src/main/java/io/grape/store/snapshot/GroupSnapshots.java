@@ -56,6 +56,7 @@ public final class GroupSnapshots implements SnapshotStore {
     private boolean isDamaged;
 
     private long lastStreamedNs;
+    private long lastSendCheckNs;
     private long lastCompactedCheckpoint;
     private long lastRestatedCheckpoint;
 
@@ -224,6 +225,7 @@ public final class GroupSnapshots implements SnapshotStore {
         if (!sendLimiter.admit(groupId, peerNodeId, offset, nowNs)) {
             return false;
         }
+        lastSendCheckNs = nowNs;
         if (!sendLimiter.hasTokens(nowNs)) {
             checkpointer.counters().countThrottled();
             return false;
@@ -237,7 +239,7 @@ public final class GroupSnapshots implements SnapshotStore {
             return 0;
         }
         int bytes = stream(visible).read(offset, target, targetOffset, maxLength);
-        sendLimiter.consume(bytes);
+        sendLimiter.consume(bytes, lastSendCheckNs);
         checkpointer.counters().countSent(bytes);
         return bytes;
     }

@@ -1,6 +1,7 @@
 package io.grape.store.snapshot;
 
-import io.grape.platform.TokenBucket;
+import io.grape.platform.RateLimiter;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the bandwidth and concurrency of outgoing snapshots across all groups of a node. A stalled stream yields its
@@ -13,7 +14,7 @@ public final class SnapshotSendLimiter {
     private static final int BURST_BYTES = 2 << 20;
     private static final int NONE = -1;
 
-    private final TokenBucket rate;
+    private final RateLimiter rate;
     private final Slot[] slots;
 
     private static final class Slot {
@@ -36,7 +37,7 @@ public final class SnapshotSendLimiter {
      * @param maxStreams maximum number of concurrent streams
      */
     public SnapshotSendLimiter(long bytesPerSecond, int maxStreams) {
-        this.rate = new TokenBucket(bytesPerSecond, BURST_BYTES);
+        this.rate = new RateLimiter(bytesPerSecond, TimeUnit.SECONDS.toNanos(BURST_BYTES) / bytesPerSecond);
         this.slots = new Slot[maxStreams];
         for (int i = 0; i < maxStreams; i++) {
             slots[i] = new Slot();
@@ -100,12 +101,12 @@ public final class SnapshotSendLimiter {
     }
 
     /** Returns whether the rate limit allows sending now. */
-    synchronized boolean hasTokens(long nowNs) {
-        return rate.hasTokens(nowNs);
+    boolean hasTokens(long nowNs) {
+        return rate.delayNs(1, nowNs) == 0;
     }
 
     /** Charges sent bytes to the rate limit. */
-    synchronized void consume(long bytes) {
-        rate.consume(bytes);
+    void consume(long bytes, long nowNs) {
+        rate.reserve(bytes, nowNs);
     }
 }

@@ -162,11 +162,6 @@ public final class MappedStore implements CollectionStore {
         return gate.shouldThrottle(collection, points);
     }
 
-    /** Returns whether background work should slow down because the node's reads are late. Thread-safe. */
-    public boolean hasLateReads() {
-        return gate.hasLateReads();
-    }
-
     @Override
     public void updateShardIndex(int maxRows, int shardCount, ShardRowIndex.Partitioner shardOf) {
         ShardRowIndex index = shardIndex;

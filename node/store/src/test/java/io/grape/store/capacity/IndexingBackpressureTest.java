@@ -93,16 +93,16 @@ class IndexingBackpressureTest {
         int turns = 0;
         for (int late = 1; late <= 1_000; late++) {
             advance(1, 0);
-            workload.sampleLateReads(late);
+            workload.pressure().recordLateReads(late, nowNs);
             turns += backpressure.mayIndex(MIB, 256 * MIB) ? 1 : 0;
             assertThat(backpressure.mayIndex(4 * MIB, 256 * MIB)).isTrue();
         }
         assertThat(turns).isBetween(240, 260);
-        assertThat(backpressure.newGate().hasLateReads()).isTrue();
+        assertThat(workload.pressure().slowdown()).isEqualTo(4);
 
         advance(501, 0);
-        workload.sampleLateReads(1_000);
-        assertThat(backpressure.newGate().hasLateReads()).isFalse();
+        workload.pressure().recordLateReads(1_000, nowNs);
+        assertThat(workload.pressure().slowdown()).isOne();
         assertThat(backpressure.mayIndex(MIB, 256 * MIB)).isTrue();
     }
 

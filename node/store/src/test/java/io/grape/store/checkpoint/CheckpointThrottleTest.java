@@ -2,6 +2,7 @@ package io.grape.store.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.capacity.ClientPressure;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,12 +12,14 @@ class CheckpointThrottleTest {
     private static final int SYNC_BYTES = 1 << 19;
     private static final long CHECKPOINT_BYTES = 256L << 20;
 
+    private final ClientPressure pressure = new ClientPressure();
     private long nowNs = 5_000_000_000L;
 
     /** Simulates one checkpoint and returns its duration. */
     private long checkpointDurationNs(int journalMbPerS) {
         long startNs = nowNs;
-        CheckpointThrottle throttle = new CheckpointThrottle(() -> nowNs * journalMbPerS / 1_000, ns -> nowNs += ns);
+        CheckpointThrottle throttle =
+                new CheckpointThrottle(() -> nowNs * journalMbPerS / 1_000, pressure, ns -> nowNs += ns);
         for (long synced = 0; synced < CHECKPOINT_BYTES; synced += SYNC_BYTES) {
             nowNs += SYNC_BYTES;
             throttle.accept(SYNC_BYTES);
@@ -36,5 +39,13 @@ class CheckpointThrottleTest {
     @Test
     void lightLoadPausesAfterEverySync() {
         assertThat(checkpointDurationNs(10)).isEqualTo(checkpointDurationNs(0)).isEqualTo(21 * CHECKPOINT_BYTES);
+    }
+
+    @Test
+    void pressureLengthensPausesButTheCheckpointStillOutpacesTheJournal() {
+        pressure.recordLateReads(1, nowNs);
+
+        assertThat(checkpointDurationNs(0)).isEqualTo(81 * CHECKPOINT_BYTES);
+        assertThat(checkpointDurationNs(30) * 30 / 1e3 / CHECKPOINT_BYTES).isBetween(0.48, 0.52);
     }
 }

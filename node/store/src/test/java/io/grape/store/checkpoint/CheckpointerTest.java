@@ -2,6 +2,7 @@ package io.grape.store.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.replica.CheckpointCluster;
 import io.grape.store.replica.CheckpointReplica;
 import java.nio.file.Path;
@@ -28,7 +29,11 @@ class CheckpointerTest {
                 home.resolve("n1/checkpoints"), stores, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
         CheckpointManifest first = Objects.requireNonNull(directory.newest());
         CheckpointWriter writer = new CheckpointWriter(
-                directory, new CheckpointVerifier(null, directory), CheckpointStep.Listener.NONE, () -> 0);
+                directory,
+                new CheckpointVerifier(null, directory),
+                CheckpointStep.Listener.NONE,
+                () -> 0,
+                new ClientPressure());
         try (Checkpointer checkpointer = new Checkpointer(
                 writer, Set::of, Checkpoint.of(first), failures::add, () -> 0, Runnable::run, "test")) {
             checkpointer.retainForStreaming(checkpointer.newest());

@@ -3,6 +3,7 @@ package io.grape.store.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.replica.CheckpointCluster;
 import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.request.Requests;
@@ -77,8 +78,12 @@ class ReplacedCheckpointTest {
                 directory,
                 new PlatformCheckpointFiles(),
                 CheckpointStep.Listener.NONE);
-        var writer =
-                new CheckpointWriter(files, new CheckpointVerifier(null, files), CheckpointStep.Listener.NONE, () -> 0);
+        var writer = new CheckpointWriter(
+                files,
+                new CheckpointVerifier(null, files),
+                CheckpointStep.Listener.NONE,
+                () -> 0,
+                new ClientPressure());
         List<Throwable> failures = new ArrayList<>();
         // No store is open, as when the collection has been dropped since the last checkpoint.
         try (var checkpointer =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.model.schema.Metric;
 import io.grape.store.apply.DataStateMachine;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.PlatformCheckpointFiles;
@@ -71,6 +72,7 @@ class CompactionSchedulerTest {
         nowNs = System.nanoTime();
         compactions = new CompactionScheduler(
                 machine,
+                new ClientPressure(),
                 (path, section) -> new MappedStore(PointStore.open(
                         PointStoreConfig.of(path, List.of(), BUDGET_BYTES), section.manifest(), idMapExecutor)),
                 new CheckpointDirectory(

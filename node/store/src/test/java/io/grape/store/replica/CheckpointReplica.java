@@ -20,6 +20,7 @@ import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.raft.pipeline.RequestSink;
 import io.grape.store.apply.DataStateMachine;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.CheckpointFiles;
 import io.grape.store.checkpoint.CheckpointPolicy;
 import io.grape.store.checkpoint.CheckpointStep;
@@ -75,7 +76,8 @@ public final class CheckpointReplica implements AutoCloseable {
 
     CheckpointReplica(int nodeId, Config replicaConfig, CheckpointFiles files, CheckpointStep.Listener stepListener) {
         this.nodeId = nodeId;
-        this.shared = new CheckpointResources(replicaConfig.cluster().sendLimiter(), "test-" + nodeId);
+        this.shared =
+                new CheckpointResources(replicaConfig.cluster().sendLimiter(), new ClientPressure(), "test-" + nodeId);
         Path directory = replicaConfig.directory();
         journal = openJournal(nodeId, replicaConfig);
         DataStateMachine state = TestMachines.data(

@@ -8,6 +8,7 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.ApplyAgent;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.Checkpoint;
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.GroupDirectories;
@@ -78,7 +79,7 @@ class CorruptEntryTest {
                 journal.group(1),
                 Membership.ofVoters(List.of(1)),
                 CheckpointCluster.checkpointEvery(100, 0),
-                new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), "test"),
+                new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), new ClientPressure(), "test"),
                 false,
                 System::nanoTime,
                 _ -> {},

@@ -11,6 +11,7 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.GroupDirectories;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.store.testing.EmptyStore;
@@ -128,7 +129,7 @@ class MissingLogCheckTest {
                 journal.group(groupId),
                 Membership.ofVoters(initialMembers),
                 CheckpointCluster.checkpointEvery(100, 0),
-                new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), "test"),
+                new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), new ClientPressure(), "test"),
                 true,
                 System::nanoTime,
                 thrown -> {},

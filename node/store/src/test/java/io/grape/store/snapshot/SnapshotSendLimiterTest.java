@@ -65,7 +65,7 @@ class SnapshotSendLimiterTest {
     void rateLimitIsSharedByAllStreams() {
         SnapshotSendLimiter limiter = new SnapshotSendLimiter(1 << 20, 4);
         assertThat(limiter.hasTokens(0)).isTrue();
-        limiter.consume(3 << 20);
+        limiter.consume(3 << 20, 0);
         assertThat(limiter.hasTokens(1)).isFalse();
         assertThat(limiter.hasTokens(SECOND_NS / 2)).isFalse();
         assertThat(limiter.hasTokens(SECOND_NS + SECOND_NS / 2)).isTrue();

@@ -3,6 +3,7 @@ package io.grape.store.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.platform.testing.Wait;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.store.checkpoint.Checkpoint;
 import io.grape.store.checkpoint.CheckpointCounters;
@@ -121,7 +122,8 @@ class TwoLeadersSnapshotTest {
                 followerDirectory,
                 new CheckpointVerifier(null, followerDirectory),
                 CheckpointStep.Listener.NONE,
-                () -> 0);
+                () -> 0,
+                new ClientPressure());
         Checkpointer checkpointer = new Checkpointer(
                 writer, Set::of, null, thrown -> failure.set(thrown), () -> nowNs, Runnable::run, "test");
         SnapshotReceiver receiver = new SnapshotReceiver(

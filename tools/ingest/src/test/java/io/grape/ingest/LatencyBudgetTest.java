@@ -2,30 +2,9 @@ package io.grape.ingest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.agrona.concurrent.CachedNanoClock;
 import org.junit.jupiter.api.Test;
 
-class RateLimiterTest {
-    private static final long SECOND_NS = 1_000_000_000L;
-
-    private final CachedNanoClock clock = new CachedNanoClock();
-
-    @Test
-    void spacesPointsEvenlyWithoutBursts() {
-        RateLimiter limiter = new RateLimiter(clock, 100);
-        assertThat(limiter.reserve(50)).isZero();
-        assertThat(limiter.reserve(50)).isEqualTo(SECOND_NS / 2);
-        assertThat(limiter.reserve(50)).isEqualTo(SECOND_NS);
-        clock.update(100 * SECOND_NS);
-        assertThat(limiter.reserve(1)).isZero();
-        assertThat(limiter.reserve(1)).isEqualTo(SECOND_NS / 100);
-        limiter.setRate(Double.POSITIVE_INFINITY);
-        clock.update(200 * SECOND_NS);
-        assertThat(limiter.reserve(1_000_000)).isZero();
-        assertThat(limiter.reserve(1_000_000)).isZero();
-        assertThat(limiter.acquire(5)).isFalse();
-    }
-
+class LatencyBudgetTest {
     @Test
     void rateDropsQuicklyAndRecoversGradually() {
         LatencyBudget budget = new LatencyBudget(2_000_000, Double.POSITIVE_INFINITY);

@@ -1,9 +1,8 @@
-package io.grape.shards.migration;
+package io.grape.cluster.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.shards.migration.MigrationThrottle.ClientLoad;
+import io.grape.store.capacity.ClientPressure;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +12,8 @@ class MigrationThrottleTest {
     private static final long CHUNK_BYTES = 32 << 10;
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final MigrationThrottle throttle = new MigrationThrottle(RATE, 0);
+    private final ClientPressure pressure = new ClientPressure();
+    private final MigrationThrottle throttle = new MigrationThrottle(RATE, pressure);
 
     /** Attempts to send chunks for one second and returns the bytes admitted. */
     private long sendForOneSecond(long startNs) {
@@ -52,62 +52,54 @@ class MigrationThrottleTest {
     @Test
     void rateHalvesOnHighLatencyAndRecoversLinearly() {
         for (int i = 0; i < 30; i++) {
-            throttle.recordLatency(2 * MS, 1000, false);
+            pressure.recordLatency(2 * MS, 1000, false);
         }
-        assertThat(throttle.baselineNs()).isEqualTo((double) (2 * MS));
-        throttle.recordLatency(3 * MS, 1000, true);
+        pressure.recordLatency(3 * MS, 1000, true);
         assertThat(throttle.bytesPerSecond())
                 .as("latency exactly at the threshold is not slow")
                 .isEqualTo((double) RATE);
-        throttle.recordLatency(3 * MS + 1, 1000, true);
-        throttle.recordLatency(30 * MS, 1000, true);
+        pressure.recordLatency(3 * MS + 1, 1000, true);
+        pressure.recordLatency(30 * MS, 1000, true);
         assertThat(throttle.bytesPerSecond()).isEqualTo((double) RATE / 4);
-        assertThat(throttle.rateFraction()).isEqualTo(0.25);
-        assertThat(throttle.halvings()).isEqualTo(2);
+        assertThat(pressure.slowdown()).isEqualTo(4);
+        assertThat(pressure.halvings()).isEqualTo(2);
         sendForOneSecond(0);
         assertThat(sendForOneSecond(1000 * MS)).isBetween(RATE / 4 - CHUNK_BYTES, RATE / 4 + CHUNK_BYTES);
-        throttle.recordLatency(MS, 1000, true);
+        pressure.recordLatency(MS, 1000, true);
         assertThat(throttle.bytesPerSecond()).isEqualTo((double) RATE * 3 / 8);
         for (int i = 0; i < 20; i++) {
-            throttle.recordLatency(30 * MS, 1000, true);
+            pressure.recordLatency(30 * MS, 1000, true);
         }
         assertThat(throttle.bytesPerSecond()).as("rate stays at the minimum").isEqualTo((double) RATE / 64);
-        throttle.recordLatency(MS, 1000, false);
+        sendForOneSecond(2000 * MS);
+        assertThat(sendForOneSecond(3000 * MS)).isBetween(RATE / 64 - CHUNK_BYTES, RATE / 64 + CHUNK_BYTES);
+        pressure.recordLatency(MS, 1000, false);
         assertThat(throttle.bytesPerSecond()).isEqualTo((double) RATE);
     }
 
     @Test
     void baselineIgnoresSmallSamplesAndMigrationIntervals() {
-        throttle.recordLatency(MS, MigrationThrottle.MIN_REQUESTS - 1, false);
-        assertThat(throttle.baselineNs()).isZero();
-        throttle.recordLatency(99 * MS, 1000, true);
-        assertThat(throttle.baselineNs()).isZero();
-        assertThat(throttle.halvings()).isZero();
-        throttle.recordLatency(MS, 1000, false);
-        throttle.recordLatency(99 * MS, 10, true);
-        assertThat(throttle.halvings()).isZero();
+        pressure.recordLatency(MS, ClientPressure.MIN_REQUESTS - 1, false);
+        pressure.recordLatency(99 * MS, 1000, true);
+        pressure.recordLatency(999 * MS, 1000, true);
+        assertThat(pressure.halvings()).isZero();
+        pressure.recordLatency(MS, 1000, false);
+        pressure.recordLatency(99 * MS, 10, true);
+        assertThat(pressure.halvings()).isZero();
     }
 
     @Test
     void oversizedChunkOverdrawsFullBucket() {
-        MigrationThrottle small = new MigrationThrottle(4096, 0);
+        MigrationThrottle small = new MigrationThrottle(4096, pressure);
         assertThat(small.tryAcquireOutbound(CHUNK_BYTES, 0)).isTrue();
         assertThat(small.tryAcquireOutbound(1, 1000 * MS)).isFalse();
         assertThat(small.tryAcquireOutbound(CHUNK_BYTES, 8000 * MS)).isTrue();
-        assertThatThrownBy(() -> new MigrationThrottle(1, 0)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void briefPauseDoesNotMarkClientsAbsent() {
-        MigrationThrottle fresh = new MigrationThrottle(1 << 20, 0);
-        assertThat(fresh.clientLoad()).isEqualTo(ClientLoad.NONE);
-        fresh.recordLatency(1_000, MigrationThrottle.MIN_REQUESTS, false);
-        for (int i = 0; i < MigrationThrottle.QUIET_INTERVALS; i++) {
-            assertThat(fresh.clientLoad()).isEqualTo(ClientLoad.NORMAL);
-            fresh.recordLatency(0, 0, true);
-        }
-        assertThat(fresh.clientLoad()).isEqualTo(ClientLoad.NONE);
-        fresh.recordLatency(2_000, MigrationThrottle.MIN_REQUESTS, true);
-        assertThat(fresh.clientLoad()).isEqualTo(ClientLoad.DEGRADED);
+    void lateReadsSlowMigrationToAQuarter() {
+        pressure.recordLateReads(1, 0);
+        sendForOneSecond(0);
+        assertThat(sendForOneSecond(1000 * MS)).isBetween(RATE / 4 - CHUNK_BYTES, RATE / 4 + CHUNK_BYTES);
     }
 }
