@@ -156,7 +156,7 @@ final class ExampleSearch {
                 continue;
             }
             int[] hashes = tied.stream().mapToInt(copies::hashOf).distinct().toArray();
-            if (hashes.length > 1 && tied.size() > GraphQuery.MAX_LINKED_COPIES) {
+            if (hashes.length > 1 && tied.size() > TieCollector.MAX_LINKED_COPIES) {
                 return false;
             }
             if (tied.size() - hashes.length >= MIN_REPEATED_ROWS) {

@@ -1,0 +1,220 @@
+package io.grape.vectors;
+
+import io.grape.platform.HotPath;
+import io.grape.vectors.graph.GraphSearcher;
+import io.grape.vectors.graph.RowVectors;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.unindexed.UnindexedScanner;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIteratorFlyweight;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Collects rows for a {@link GraphQuery} without following edges, pruning them by their codes where it can. It holds the
+ * filter and the meter of the current search. Not thread-safe.
+ */
+final class RowScanner implements AutoCloseable {
+    static final int BATCH_ROWS = 32;
+
+    /** Rounding error of a distance derived from a float32 cosine. */
+    private static final float COSINE_TOLERANCE = 1e-6f;
+
+    /** Replaces the bitmap of a finished search, which may be large. */
+    private static final RoaringBitmap NO_MATCHES = new RoaringBitmap();
+
+    private final GraphSearcher searcher;
+    private final UnindexedScanner unindexedScan;
+    private final RowVectors rows;
+    private final int dimension;
+    private final float tolerance;
+    private final int[] batch = new int[BATCH_ROWS];
+    private final IntIteratorFlyweight matchIterator = new IntIteratorFlyweight();
+
+    private @Nullable RowFilter filter;
+    private WorkMeter meter = WorkMeter.UNLIMITED;
+    private int indexedRows;
+    private long scannedRows;
+    private long estimatedRows;
+    private long prefetchSink;
+
+    RowScanner(StoreGraph graph, GraphSearcher searcher, RowVectors rows) {
+        this.searcher = searcher;
+        this.unindexedScan = new UnindexedScanner(graph.unindexedCodes(), searcher);
+        this.rows = rows;
+        this.dimension = graph.graph().config().dimension();
+        this.tolerance = rows.metric() == Metric.COSINE ? COSINE_TOLERANCE : 0;
+    }
+
+    @HotPath
+    void begin(int indexedRows) {
+        this.indexedRows = indexedRows;
+        unindexedScan.begin(indexedRows);
+        scannedRows = 0;
+        estimatedRows = 0;
+    }
+
+    @HotPath
+    void attach(@Nullable RowFilter filter, WorkMeter meter) {
+        this.filter = filter;
+        this.meter = meter;
+    }
+
+    @HotPath
+    void detach() {
+        filter = null;
+        matchIterator.wrap(NO_MATCHES);
+    }
+
+    /** Collects the unindexed rows. Returns whether some were pruned by their quantized codes. */
+    @HotPath
+    boolean scanUnindexed(int ef, RowCollector out) {
+        if (unindexedScan.from() >= unindexedScan.end()) {
+            out.collectRange(indexedRows, Integer.MAX_VALUE);
+            return false;
+        }
+        out.collectRange(indexedRows, unindexedScan.from());
+        unindexedScan.prepare(ef, meter);
+        while (unindexedScan.hasNext(threshold(out))) {
+            if (out.pollTie()) {
+                unindexedScan.onTie();
+            }
+            int count = unindexedScan.nextCandidates(threshold(out));
+            for (int i = 0; i < count; i++) {
+                prefetch(unindexedScan.candidate(i));
+            }
+            for (int i = 0; i < count; i++) {
+                collectIfEligible(unindexedScan.candidate(i), out);
+            }
+        }
+        out.collectRange(unindexedScan.end(), Integer.MAX_VALUE);
+        return true;
+    }
+
+    /** Collects the matches from row {@code first} onwards, optionally pruning those that have codes. */
+    void scanMatches(RoaringBitmap matches, int first, boolean prunes, RowCollector out) {
+        int encodedRows = unindexedScan.hasInt4Codes() ? Math.max(indexedRows, unindexedScan.end()) : indexedRows;
+        int unprunedBatches = 0;
+        matchIterator.wrap(matches);
+        matchIterator.advanceIfNeeded(first);
+        while (matchIterator.hasNext()) {
+            int count = 0;
+            while (count < batch.length && matchIterator.hasNext()) {
+                batch[count++] = matchIterator.next();
+            }
+            if (out.pollTie()) {
+                searcher.onTie();
+            }
+            int retained = count;
+            // While the codes rule nothing out, try them exponentially less often.
+            if (prunes && batch[count - 1] < encodedRows && Integer.bitCount(unprunedBatches) <= 1) {
+                retained = searcher.retainWithin(batch, count, threshold(out));
+            }
+            unprunedBatches = retained == count ? unprunedBatches + 1 : 0;
+            for (int i = 0; i < retained; i++) {
+                if (out.isVisible(batch[i])) {
+                    out.collect(batch[i]);
+                }
+            }
+            countBatch(count, retained);
+        }
+    }
+
+    /** Collects the results again from all indexed rows. Returns false if their codes left fewer than k. */
+    @HotPath
+    boolean scanCodesForTies(int k, RowCollector out) {
+        out.restart();
+        searcher.onTie();
+        RowFilter exactFilter = filter != null && filter.isExact() ? filter : null;
+        int competitive = 0;
+        for (int row = 0; row < indexedRows; ) {
+            int count = 0;
+            for (; count < batch.length && row < indexedRows; row++) {
+                if (exactFilter == null || exactFilter.test(row)) {
+                    batch[count++] = row;
+                }
+            }
+            int retained = searcher.retainWithin(batch, count, threshold(out));
+            for (int i = 0; i < retained; i++) {
+                if (isEligible(batch[i], out) && out.collect(batch[i]) <= out.worstDistance()) {
+                    competitive++;
+                }
+            }
+            countBatch(count, retained);
+        }
+        return competitive >= k;
+    }
+
+    @HotPath
+    private void countBatch(int count, int retained) {
+        scannedRows += retained;
+        estimatedRows += count - retained;
+        meter.charge((long) count * dimension + (long) retained * rows.strideBytes());
+    }
+
+    @HotPath
+    void collectIfEligible(int row, RowCollector out) {
+        if (isEligible(row, out)) {
+            out.collect(row);
+        }
+        countRow();
+    }
+
+    @HotPath
+    boolean isEligible(int row, RowCollector out) {
+        return out.isVisible(row) && (filter == null || filter.test(row));
+    }
+
+    @HotPath
+    float threshold(RowCollector out) {
+        return out.worstDistance() + tolerance;
+    }
+
+    /** Returns whether rows can be tested without reading their payloads. */
+    @HotPath
+    boolean isFilterExact() {
+        return filter == null || filter.isExact();
+    }
+
+    @HotPath
+    void prefetchIfMatching(int row) {
+        if (filter == null || (filter.isExact() && filter.test(row))) {
+            prefetch(row);
+        }
+    }
+
+    @HotPath
+    void prefetch(int row) {
+        prefetchSink += rows.prefetch(row);
+    }
+
+    /** Charges for a row that was scored, and counts it as scanned. */
+    @HotPath
+    void countRow() {
+        scannedRows++;
+        meter.charge(rows.strideBytes());
+    }
+
+    WorkMeter meter() {
+        return meter;
+    }
+
+    long scannedRows() {
+        return scannedRows;
+    }
+
+    long estimatedRows() {
+        return estimatedRows;
+    }
+
+    /** Exposes the sum of the prefetch reads so that the JIT cannot eliminate them. */
+    long prefetchSink() {
+        return prefetchSink;
+    }
+
+    @Override
+    public void close() {
+        unindexedScan.close();
+    }
+}
