@@ -238,6 +238,10 @@ public final class QueryCall implements StageTransport {
         request.continuation(!lastPositions.isEmpty())
                 .withNameHash(nameHash)
                 .readAt(options.consistency(), options.node());
+        if (!lastPositions.isEmpty() && options.consistency().kind() != Consistency.Kind.LINEARIZABLE) {
+            // Later round trips are not spread, because another follower may be far behind the first.
+            request.toNode(options.node());
+        }
         return router.withTimeout(deadlineNs - System.nanoTime()).call(request, decoder);
     }
 

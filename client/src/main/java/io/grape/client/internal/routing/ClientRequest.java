@@ -339,7 +339,7 @@ public final class ClientRequest {
     }
 
     /**
-     * Sets a read's consistency level. Linearizable reads of points are spread over the replicas. Other linearizable
+     * Sets a read's consistency level. Reads of points are spread over the replicas. Other linearizable
      * requests go to the leader, because successive calls depend on the state of one replica, such as its indexing backlog.
      */
     @HotPath
@@ -350,7 +350,7 @@ public final class ClientRequest {
             buffer.putByte(operation().offsetOf(RequestField.CONSISTENCY), (byte) value);
         }
         if (level.kind() != Consistency.Kind.LINEARIZABLE) {
-            return toNode(RequestSlot.ANY_NODE);
+            return toNode(operation().isSheddable() ? RequestSlot.SPREAD : RequestSlot.ANY_NODE);
         }
         return toNode(operation().isSheddable() ? RequestSlot.BEST_REPLICA : RequestSlot.LEADER);
     }

@@ -8,7 +8,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the replica for a linearizable read. A client that shares memory with a node uses that node's replica. Others
+ * Chooses the replica for a read of points. A client that shares memory with a node uses that node's replica. Others
  * use the node with the fewest of their unanswered reads, and rotate among equals. A replica that fails to serve a read,
  * or is repeatedly much slower than another, is avoided for a time that doubles until it has recovered.
  *

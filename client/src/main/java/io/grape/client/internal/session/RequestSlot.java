@@ -25,6 +25,9 @@ public final class RequestSlot {
     /** Targets a replica that is likely to serve a linearizable read promptly, and otherwise the leader. */
     public static final int BEST_REPLICA = -3;
 
+    /** Like {@link #ANY_NODE}, but spreads successive reads over the replicas unless the client prefers one node. */
+    public static final int SPREAD = -4;
+
     /** The slot's lifecycle state. */
     enum State {
         /** In the pool, or acquired but not yet accepted by the polling thread. */
@@ -93,7 +96,7 @@ public final class RequestSlot {
     @Nullable
     NodeSession session;
 
-    /** The choice for {@link #BEST_REPLICA}. A slow read keeps it, so that the node recognizes the resends. */
+    /** The choice of the selector. A slow read keeps it, so that the node recognizes the resends. */
     ReplicaSelector.@Nullable Replica replica;
     /** Session id of the latest attempt. Rejections from other sessions are ignored. */
     long attemptSessionId;
@@ -153,10 +156,15 @@ public final class RequestSlot {
      * specific node. For {@link #ANY_NODE}, the rejection means that the node has no replica of the group.
      */
     boolean tryRedirectToLeader() {
-        if (target == ANY_NODE || target == BEST_REPLICA) {
+        if (target == ANY_NODE || target == BEST_REPLICA || target == SPREAD) {
             target = LEADER;
         }
         return target == LEADER;
+    }
+
+    /** Falls back from the selector's choice to the leader, or to any replica if the read needs no leader. */
+    void stopSelecting() {
+        target = target == SPREAD ? ANY_NODE : LEADER;
     }
 
     /** Lets the next attempt choose a replica again. */

@@ -180,6 +180,8 @@ final class RequestTracker implements SessionPool.Listener {
             case RequestSlot.LEADER -> sessions.leader(slot.groupId);
             case RequestSlot.ANY_NODE -> sessions.replica(slot.groupId);
             case RequestSlot.BEST_REPLICA -> routeToReplica(slot);
+            case RequestSlot.SPREAD ->
+                config.prefersFirstEndpoint() ? sessions.replica(slot.groupId) : routeToReplica(slot);
             default -> sessions.openSession(slot.target);
         };
     }
@@ -196,8 +198,8 @@ final class RequestTracker implements SessionPool.Listener {
         if (slot.replica != null) {
             return sessions.openSession(slot.replica.nodeId);
         }
-        slot.target = RequestSlot.LEADER;
-        return sessions.leader(slot.groupId);
+        slot.stopSelecting();
+        return route(slot);
     }
 
     /** Returns 1 if the request was sent or completed, or 0 if it must wait. */
@@ -352,7 +354,7 @@ final class RequestTracker implements SessionPool.Listener {
         if (slot.replica != null
                 && (action == RetryPolicy.Action.FOLLOW_LEADER || rejection.code() == ErrorCode.POSITION_NOT_REACHED)) {
             slot.replica.onFailure(nowNs);
-            slot.target = RequestSlot.LEADER;
+            slot.stopSelecting();
         }
         slot.releaseReplica();
         if (action == RetryPolicy.Action.FOLLOW_LEADER && (config.pinned() || !slot.tryRedirectToLeader())) {

@@ -456,8 +456,8 @@ final class SessionPool {
     /**
      * Returns an open session for a read that any replica can serve, or null.
      *
-     * <p>The client's preferred node is used if it hosts the group. Otherwise the leader is used, which balances the
-     * load because leaders are spread across the nodes. Without a leader, any replica is used.
+     * <p>The client's preferred node is used if it hosts the group, and otherwise the leader. Without a leader, any
+     * replica is used.
      */
     @Nullable
     NodeSession replica(int groupId) {
