@@ -361,7 +361,11 @@ final class PlacementOperator {
         ClusterState state = stateOf(leader);
         ReplicaView view = state.replicas();
         List<Integer> owners = view.eligibleOwners(state.table());
+        boolean keepsOneGroup = config.groups() == 1
+                && !ReplicaPlanner.outnumberReplicas(
+                        state.nodes().size(), config.placement().replicas());
         boolean lacksGroup = config.groupCapacity() > config.groups()
+                && !keepsOneGroup
                 && owners.size() < Math.min(state.nodes().size(), config.shards());
         if (!isSettled()
                 || !cluster.isConverged()

@@ -96,7 +96,7 @@ final class SimCluster implements AutoCloseable {
         this.config = config;
         this.damage = new DamageInjector(this, config.placement().replicas());
         this.documents = new Documents(config.shards());
-        this.atomicHistories = AtomicWorkload.histories(config.groups(), config.shards());
+        this.atomicHistories = AtomicWorkload.histories(config.groupCapacity(), config.shards());
         this.groups = config.groupCapacity() + 1;
         this.restartAtNs = new long[config.totalNodes()];
         this.isAbsent = new boolean[config.totalNodes()];

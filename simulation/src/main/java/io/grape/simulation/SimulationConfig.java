@@ -64,6 +64,7 @@ public record SimulationConfig(
     /**
      * Returns a copy whose cluster is chosen by a seed. Half of the seeds have one group, which is cheapest and gives
      * its log the most contention. A quarter migrate shards between groups, and a quarter also move replicas.
+     * An eighth of the clusters with one group gain nodes, and divide it if these outnumber the replicas.
      */
     public SimulationConfig variedBy(long seed) {
         SplittableRandom random = new SplittableRandom(~seed);
@@ -82,6 +83,9 @@ public record SimulationConfig(
                     random.nextInt(5) / 4,
                     random.nextBoolean(),
                     0);
+        } else if (kind == 1 && random.nextInt(4) == 0) {
+            nodeCount = random.nextInt(2, 4);
+            changes = new PlacementConfig(random.nextInt(1, 3), random.nextInt(2), 3, 0, 0, true, 0);
         }
         int moves = groupCount == 1 ? 0 : random.nextInt(1, 7);
         return new SimulationConfig(
@@ -93,10 +97,14 @@ public record SimulationConfig(
         return nodes + placement.joins();
     }
 
-    /** Returns the maximum number of data groups. With one group per node, each joining node adds a group. */
+    /**
+     * Returns the maximum number of data groups. With one group per node, each joining node adds a group. One group on
+     * no more nodes than replicas is a node's default, and grows as in production.
+     */
     public int groupCapacity() {
-        boolean grows = placement.isEnabled() && groups == nodes;
-        return grows ? groups + placement.joins() : groups;
+        boolean isDefault = groups == 1 && nodes <= placement.replicas();
+        boolean grows = placement.joins() > 0 && (groups == nodes || isDefault);
+        return grows ? totalNodes() : groups;
     }
 
     /** Returns a copy with the given defect. */

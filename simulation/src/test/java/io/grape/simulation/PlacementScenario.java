@@ -54,6 +54,18 @@ class PlacementScenario {
     }
 
     @Test
+    @Tag("extended")
+    void onlyGroupIsDividedUnderFaultsWhenNodesOutnumberReplicas() {
+        Simulation simulation =
+                new Simulation(SimulationConfig.of(2).with(new PlacementConfig(2, 0, 3, 0, 0, true, 500)));
+        for (long seed = 1; seed <= scaled(1); seed++) {
+            RunResult result = simulation.run(seed);
+            assertThat(result.violation()).as("seed %d", seed).isNull();
+            assertThat(result.stats().committedMigrations()).isGreaterThan(SimulationConfig.DEFAULT_SHARDS / 2);
+        }
+    }
+
+    @Test
     void unevenClusterFailsBalanceCheck() {
         var oneGroupOnTwoOfThreeNodes =
                 SimulationConfig.of(3).withFaultDurationMs(500).with(new PlacementConfig(0, 0, 2, 0, 0, true, 50));

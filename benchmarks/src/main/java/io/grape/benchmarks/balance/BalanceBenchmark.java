@@ -6,9 +6,12 @@ import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Scrape;
 import io.grape.benchmarks.report.Report;
+import io.grape.cli.demo.cluster.Await;
 import io.grape.client.ClientConfig;
+import io.grape.client.admin.ClusterStatus;
 import io.grape.client.collection.Consistency;
 import io.grape.model.schema.Metric;
+import io.grape.node.config.GroupSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,7 +26,9 @@ import picocli.CommandLine.Option;
  * Measures how evenly load is spread across nodes while one client writes and searches at a fixed rate. Equal shard counts
  * do not imply equal load, which also depends on leader placement and on the client's choice of replica.
  */
-@Command(name = "balance", description = "Compares requests, journal bytes and CPU time across nodes under load.")
+@Command(
+        name = "balance",
+        description = "Compares points, requests, journal bytes and CPU time across nodes under load.")
 public final class BalanceBenchmark extends ClusterBenchmark {
     private static final int REPLICAS = 3;
     private static final int DIMENSION = 100;
@@ -51,10 +56,16 @@ public final class BalanceBenchmark extends ClusterBenchmark {
                 .metadata("each load", seconds + " s, open loop, one client")
                 .metadata("deviation", "largest deviation of any node from the mean");
         try (BenchCluster cluster = BenchCluster.ofNodes(nodes)
+                .set("groups", GroupSettings.AUTOMATIC)
                 .set("replicas", REPLICAS)
                 .yaml("index: {enabled: false}")
                 .start(home)) {
             cluster.connect(config -> config.maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT));
+            Await.until(
+                    "the placement of replicas",
+                    BenchCluster.TIMEOUT,
+                    () -> cluster.client().admin().placement().isSettled());
+            report.metadata("data groups", cluster.client().groupIds().size() + ", the default");
             BenchCollection points = cluster.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             BenchCollection local = points.withConsistency(Consistency.LOCAL);
             points.load(ID_COUNT, points::randomVector);
@@ -63,9 +74,10 @@ public final class BalanceBenchmark extends ClusterBenchmark {
             loads.put(SEARCHES_PER_SECOND + " linearizable searches/s", points.searches(SEARCHES_PER_SECOND));
             loads.put(SEARCHES_PER_SECOND + " local searches/s", local.searches(SEARCHES_PER_SECOND));
             loads.values().forEach(load -> load.run(seconds));
+            addRow(report, "points", countPoints(cluster.client().admin().status()));
             loads.forEach((name, load) -> measureRates(cluster, name, load, report));
         }
-        publish(report, "balance");
+        publish(report, "balance-" + nodes);
     }
 
     private void measureRates(BenchCluster cluster, String name, Load load, Report report) {
@@ -75,12 +87,22 @@ public final class BalanceBenchmark extends ClusterBenchmark {
             double[] rates = new double[nodes];
             Arrays.setAll(rates, i -> (after[i] - before.get(counter)[i]) / elapsedSeconds);
             if (Arrays.stream(rates).anyMatch(rate -> rate >= 1)) {
-                Report.Row row = report.row(name + ": " + counter).lower("deviation %", 1, deviationPercent(rates));
-                for (int i = 0; i < nodes; i++) {
-                    row.info("node " + (i + 1), 1, rates[i]);
-                }
+                addRow(report, name + ": " + counter, rates);
             }
         });
+    }
+
+    private double[] countPoints(ClusterStatus status) {
+        double[] points = new double[nodes];
+        status.groups().forEach(group -> group.members().forEach(node -> points[node - 1] += group.points()));
+        return points;
+    }
+
+    private static void addRow(Report report, String label, double[] byNode) {
+        Report.Row row = report.row(label).lower("deviation %", 1, deviationPercent(byNode));
+        for (int i = 0; i < byNode.length; i++) {
+            row.info("node " + (i + 1), 1, byNode[i]);
+        }
     }
 
     /** Returns the largest deviation from the mean, as a percentage of the mean. */

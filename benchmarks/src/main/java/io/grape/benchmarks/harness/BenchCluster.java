@@ -10,7 +10,6 @@ import io.grape.model.schema.Metric;
 import io.grape.testbed.process.Directories;
 import io.grape.testbed.process.Jcmd;
 import io.grape.testbed.process.NodeLaunchCommand;
-import io.grape.testbed.process.NodeYaml;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,7 +17,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,10 +41,10 @@ public final class BenchCluster implements AutoCloseable {
     private final LocalCluster cluster;
     private final List<GrapeClient> clients = new ArrayList<>();
 
-    /** The configuration of a cluster. By default, every node has a replica of every group and syncs its log. */
+    /** The configuration of a cluster. By default, every node leads a group, has a replica of all groups and syncs its log. */
     public static final class Builder {
         private final int nodes;
-        private final Map<String, Integer> clusterKeys = new HashMap<>(Map.of("groups", 0, "replicas", 0));
+        private final Map<String, Object> clusterKeys = new HashMap<>(Map.of("groups", "per-node", "replicas", 0));
         private List<String> program = NodeLaunchCommand.of(List.of());
         private String syncPolicy = "force";
         private String yaml = "";
@@ -92,12 +90,10 @@ public final class BenchCluster implements AutoCloseable {
             LocalCluster processes = LocalCluster.create(new ClusterSpec(nodes, home, program, syncPolicy), false);
             BenchCluster cluster = new BenchCluster(processes);
             try {
-                for (int node : processes.nodeIds()) {
-                    for (Map.Entry<String, Integer> key : clusterKeys.entrySet()) {
-                        NodeYaml.setClusterKey(cluster.configFile(node), key.getKey(), key.getValue());
-                    }
-                    Files.writeString(cluster.configFile(node), yaml, StandardOpenOption.APPEND);
+                for (Map.Entry<String, Object> key : clusterKeys.entrySet()) {
+                    processes.setClusterKey(key.getKey(), key.getValue());
                 }
+                processes.configure(yaml);
                 if (hasTls) {
                     processes.enableTls();
                 }

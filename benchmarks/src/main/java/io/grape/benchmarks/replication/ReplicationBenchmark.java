@@ -158,7 +158,7 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
         BenchCluster cluster = BenchCluster.ofNodes(MEMBERS)
                 .program(program)
                 .syncPolicy(policy)
-                .set("groups", groups)
+                .set("groups", groups == 0 ? MEMBERS : groups)
                 .yaml("aeron: {idle: " + idleStrategy + "}")
                 .yaml("index: {enabled: false}")
                 .start(home);

@@ -108,9 +108,9 @@ public final class FaultyCluster implements AutoCloseable {
                 false);
         FaultyCluster chaos = new FaultyCluster(cluster, directory, options.disks(), network);
         try {
+            cluster.setClusterKey("groups", options.groups() == 0 ? "per-node" : options.groups());
             for (int node = 1; node <= nodes; node++) {
                 Path file = chaos.nodeDirectory(node).resolve("node.yaml");
-                NodeYaml.setClusterKey(file, "groups", options.groups());
                 Files.writeString(file, options.configuration().apply(node), StandardOpenOption.APPEND);
                 chaos.provision(node);
             }

@@ -107,6 +107,16 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards, He
         return assessment.reasons();
     }
 
+    /** Explains which writes are atomic with the current number of data groups. */
+    public String atomicity() {
+        int dataGroups = groups.size() - 1;
+        return dataGroups == 1
+                ? "1 data group: every write of up to 8 MiB is atomic. If groups are added, as by default when nodes"
+                        + " outnumber replicas, only writes to one point or one shard key stay atomic."
+                : dataGroups + " data groups: a write of up to 8 MiB to one point or one shard key is atomic."
+                        + " Other batches and writes by filter are not.";
+    }
+
     /** Returns the leader of the metadata group, or -1 if there is none. */
     public int leaderNodeId() {
         return groups.getFirst().leaderNodeId();

@@ -45,6 +45,7 @@ final class SecuredCluster {
         Files.writeString(directory.resolve("api.key"), apiKey + "\n");
         nodes = LocalCluster.create(
                 new ClusterSpec(3, directory, GrapeCli.class.getName(), "force", List.of("-Xmx512m")), false);
+        nodes.setClusterKey("groups", "per-node");
         nodes.enableTls();
         for (int node : nodes.nodeIds()) {
             Path config = directory.resolve("node-" + node + "/node.yaml");

@@ -44,6 +44,7 @@ class ConsoleTest {
 
         try (LocalCluster cluster =
                 LocalCluster.create(new ClusterSpec(3, directory.resolve("nodes"), program, "force"), false)) {
+            cluster.setClusterKey("groups", "per-node");
             cluster.startAll();
             cluster.awaitGateways(TIMEOUT);
             unbalance(cluster, admin.token());

@@ -52,6 +52,7 @@ final class ProcessCluster implements AutoCloseable {
             Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "cluster");
             LocalCluster nodes = LocalCluster.create(
                     new ClusterSpec(size, directory, GrapeCli.class.getName(), "force", JVM_OPTIONS), false);
+            nodes.setClusterKey("groups", "per-node");
             nodes.startAll();
             ProcessCluster cluster = new ProcessCluster(nodes);
             nodes.nodeIds().forEach(cluster::awaitReady);

@@ -103,6 +103,8 @@ record ClusterReport(ClusterStatus cluster) {
             print(out, ansi, group);
         }
         out.println();
+        out.println(cluster.atomicity().replace(". ", "." + System.lineSeparator()));
+        out.println();
         out.printf(
                 NODE_ROW_FORMAT,
                 "node",
@@ -185,6 +187,7 @@ record ClusterReport(ClusterStatus cluster) {
         json.writeNumberProperty("points", cluster.points());
         json.writeNumberProperty("greatestLag", maxLag());
         json.writeNumberProperty("featureVersion", cluster.featureVersion());
+        json.writeStringProperty("atomicity", cluster.atomicity());
         json.writeArrayPropertyStart("groups");
         groups().forEach(group -> write(json, group));
         json.writeEndArray();

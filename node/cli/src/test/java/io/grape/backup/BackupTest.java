@@ -94,7 +94,7 @@ class BackupTest {
         for (int id = 1; id <= 2; id++) {
             String text = """
                     node: {id: %d}
-                    cluster: {shards: 8, replicas: 1, members: [{id: 1, endpoint: '%s'}, {id: 2, endpoint: '%s'}]}
+                    cluster: {shards: 8, groups: per-node, replicas: 1, members: [{id: 1, endpoint: '%s'}, {id: 2, endpoint: '%s'}]}
                     rebalance: {automatic: false}
                     data: {directory: '%s'}
                     """.formatted(id, endpoints.get(0), endpoints.get(1), data.resolve("node" + id));
@@ -397,6 +397,7 @@ class BackupTest {
                     node: {id: %d}
                     cluster:
                       shards: 8
+                      groups: per-node
                       replicas: 3
                       members: [{id: 1, endpoint: '%s'}, {id: 2, endpoint: '%s'}, {id: 3, endpoint: '%s'}]
                     rebalance: {automatic: false}

@@ -9,6 +9,7 @@ import io.grape.client.admin.ReplicaPlacement;
 import io.grape.cluster.MemberConfig;
 import io.grape.node.EndpointGuard;
 import io.grape.node.GrapeNode;
+import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
 import io.grape.server.TestPorts;
@@ -219,7 +220,8 @@ class CopiedDirectoryTest {
     private String launch(String name, String options) {
         NodeConfig config = CommandLine.populateCommand(new ServeCommand(), options.split(" "))
                 .configure();
-        running.put(name, GrapeNode.launch(config));
+        var groupPerNode = new GroupSettings(config.groups().shards(), GroupSettings.ONE_PER_NODE);
+        running.put(name, GrapeNode.launch(config.withGroups(groupPerNode)));
         return config.endpoint();
     }
 

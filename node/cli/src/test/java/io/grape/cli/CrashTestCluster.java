@@ -69,6 +69,7 @@ final class CrashTestCluster implements AutoCloseable {
         try {
             // In dedicated mode each node sees 16 processors. So many indexing threads would starve a restarting node.
             processes.configure("index: { builders: 2 }\n");
+            processes.setClusterKey("groups", "per-node");
             processes.startAll();
             GrapeClient client = ClusterMonitor.connect(processes, timeout, requestTimeout);
             return new CrashTestCluster(

@@ -56,6 +56,7 @@ class IngestCrashSystemTest {
         int count = words.count();
         ClusterSpec spec = new ClusterSpec(3, directory, GrapeCli.class.getName(), "force", JVM_OPTIONS);
         try (LocalCluster cluster = LocalCluster.create(spec, false)) {
+            cluster.setClusterKey("groups", "per-node");
             cluster.startAll();
             try (GrapeClient client = ClusterMonitor.connect(cluster, TIMEOUT, REQUEST_TIMEOUT)) {
                 ClusterMonitor monitor = new ClusterMonitor(cluster, client);

@@ -59,14 +59,15 @@ class JoinSystemTest {
 
     @Test
     void singleNodeGrowsToThreeAndIsReplacedAtItsAddress() throws IOException {
-        String seed = startFirst("shards: 16, replace-after-s: 77", "");
+        String seed = startFirst("shards: 16, groups: per-node, replace-after-s: 77", "");
         try (GrapeClient client = connect(seed)) {
             CollectionInfo points = load(client);
             String second = "--join " + seed + " --data @b --port " + TestPorts.free();
             var concurrent = CompletableFuture.runAsync(() -> serve("b", second));
             NodeConfig third = serve("c", "--join " + seed + " --data @c");
             concurrent.join();
-            assertThat(third.groups()).isEqualTo(running.get("a").config().groups());
+            assertThat(third.groups())
+                    .isEqualTo(running.get("a").config().groups().withInitialGroups(1));
             assertThat(awaitBalanced(client, 3)).containsExactly(POINTS, POINTS, POINTS);
 
             String lostDisk = "--join " + third.endpoint() + " --data @empty --port "
@@ -90,9 +91,28 @@ class JoinSystemTest {
     }
 
     @Test
+    void defaultClusterKeepsOneGroupUntilItsFourthNode() throws IOException {
+        String seed = startFirst("shards: 16", "");
+        try (GrapeClient client = connect(seed)) {
+            CollectionInfo points = load(client);
+            joinInZones(seed, "b", "c");
+            Wait.until("three replicas", () -> {
+                ReplicaPlacement placement = client.admin().placement();
+                return placement.isSettled() && !placement.groupsOf(2).isEmpty();
+            });
+            assertThat(client.admin().status().atomicity()).startsWith("1 data group: every write");
+
+            joinInZones(seed, "d");
+            assertEvenShares(client, 4, POINTS);
+            assertThat(client.admin().status().atomicity()).startsWith("4 data groups");
+            assertAllPresent(client, points, POINTS);
+        }
+    }
+
+    @Test
     @Tag("slow")
     void founderWithEmptyDiskRejoinsWithoutNamingAPeer() throws IOException {
-        String seed = startFirst("shards: 16", "");
+        String seed = startFirst("shards: 16, groups: per-node", "");
         try (GrapeClient client = connect(seed)) {
             CollectionInfo points = load(client);
             serve("b", "--join " + seed + " --data @b --port " + TestPorts.free());
@@ -120,7 +140,7 @@ class JoinSystemTest {
                         .orElseThrow());
         DevelopmentCa.issue(directory, "node", List.of("localhost"));
         String security = "security: {keys-file: keys}\ntls: {certificate: node.pem, key: node.key, ca: ca.pem}";
-        String seed = startFirst("shards: 2", security);
+        String seed = startFirst("shards: 2, groups: per-node", security);
         String admin = " -e " + seed + " --api-key-file @key --tls-ca @ca.pem";
         String join = "--join " + seed + " --api-key-file @key ";
         Files.writeString(directory.resolve("b.yaml"), security);
@@ -154,7 +174,7 @@ class JoinSystemTest {
     void threeNodesGrowToSixAndShrinkToFourUnderLoad() throws IOException {
         // Cutovers pause for clients, so six busy nodes on two cores move only about three shards per second.
         String founder =
-                "data: {directory: '0'}\ncluster: {shards: 128, members: [{id: 0, endpoint: 'localhost:%d'}]}\n"
+                "data: {directory: '0'}\ncluster: {shards: 128, groups: per-node, members: [{id: 0, endpoint: 'localhost:%d'}]}\n"
                         .formatted(TestPorts.free());
         Path founderFile = Files.writeString(directory.resolve("0.yaml"), founder + "node: {zone: a}");
         String seed = serve("0", "--config @0.yaml").endpoint();

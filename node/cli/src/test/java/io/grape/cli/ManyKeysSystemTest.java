@@ -88,7 +88,7 @@ class ManyKeysSystemTest {
         for (int id = 0; id < 2; id++) {
             Path file = Files.writeString(directory.resolve(id + ".yaml"), """
                     node: {id: %d}
-                    cluster: {members: [%s]}
+                    cluster: {groups: per-node, members: [%s]}
                     data: {directory: '%s'}
                     journal: {segment-mib: 16}
                     security: {keys-file: '%s'}

@@ -35,7 +35,10 @@ class MembershipRunbookTest {
                 var replace = new Runbook("operations.md", "## Replace a node");
                 var remove = new Runbook("scale.md", "## Remove a node");
                 var shell = new Shell(directory)) {
-            shell.start(0, serve("grape serve", 0), Map.of("GRAPE_CLUSTER_SHARDS", "16"));
+            shell.start(
+                    0,
+                    serve("grape serve", 0),
+                    Map.of("GRAPE_CLUSTER_SHARDS", "16", "GRAPE_CLUSTER_GROUPS", "per-node"));
             try (GrapeClient client = GrapeClient.connect(ClientConfig.builder()
                     .endpoint(endpoint(0))
                     .connectTimeout(Shell.TIMEOUT)

@@ -107,7 +107,7 @@ final class RecoveryFixture implements AutoCloseable {
                     .collect(Collectors.joining(", "));
             String text = """
                     node: {id: %d}
-                    cluster: {shards: 8,  replicas: 0, members: [%s]}
+                    cluster: {groups: per-node, shards: 8,  replicas: 0, members: [%s]}
                     rebalance: {automatic: false}
                     data: {directory: '%s'}
                     journal: {segment-mib: 16}

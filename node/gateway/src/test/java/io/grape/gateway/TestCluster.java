@@ -78,7 +78,7 @@ public final class TestCluster implements AutoCloseable {
                         directory.resolve("node" + id + ".yaml"),
                         """
         node: {id: %d}
-        cluster: {members: [%s], replicas: %d}
+        cluster: {groups: per-node, members: [%s], replicas: %d}
         data: {directory: '%s'}
         journal: {segment-mib: 16}
         sync: {policy: none}

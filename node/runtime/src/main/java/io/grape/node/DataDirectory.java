@@ -4,6 +4,7 @@ import io.grape.cluster.recovery.ClusterRecovery;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.DurableFile;
 import io.grape.platform.file.IoErrors;
 import io.grape.platform.file.LockFile;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * node.lock       locked while a process uses the directory, together with node.lock.guard
- * node.identity   one key=value per line: format, node, disk, incarnation, shards, groups, rejoined, crc;
+ * node.identity   one key=value per line: format, node, disk, incarnation, shards, groups, members, rejoined, crc;
  *                 node.identity.copy is read if it is corrupt
  * node.endpoint   the endpoint at which the directory was last used; see EndpointRecord
  * cluster.yaml    on a node that joined, the configuration that it received
@@ -80,8 +81,16 @@ public final class DataDirectory implements AutoCloseable {
      *
      * @param shards number of shards
      * @param groups initial number of data groups
+     * @param members number of initial members
      */
-    public record ClusterParams(int shards, int groups) {}
+    public record ClusterParams(int shards, int groups, int members) {
+        static ClusterParams of(NodeConfig config) {
+            return new ClusterParams(
+                    config.groups().shards(),
+                    config.groupCount(),
+                    config.initialMembers().size());
+        }
+    }
 
     private DataDirectory(Path path, LockFile lock, Identity identity) {
         this.path = path;
@@ -109,7 +118,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Opens the directory with the default shard count and one data group. */
     public static DataDirectory open(Path path, int nodeId) {
-        return open(path, nodeId, new ClusterParams(ShardTable.DEFAULT_SHARD_COUNT, 1));
+        return open(path, nodeId, new ClusterParams(ShardTable.DEFAULT_SHARD_COUNT, 1, 1));
     }
 
     /**
@@ -282,7 +291,15 @@ public final class DataDirectory implements AutoCloseable {
             storageId = parseLong(file, identity, "disk");
             hasRejoined = identity.containsKey("rejoined");
             ClusterParams stored = new ClusterParams(
-                    (int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"));
+                    (int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"), (int)
+                            parseLong(file, identity, "members"));
+            if (stored.members() != clusterParams.members()) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        path + " was created with " + stored.members() + " initial members, but cluster.members has "
+                                + clusterParams.members()
+                                + ": restore the list, and change the cluster with 'grape serve --join' or 'grape node remove'");
+            }
             if (!stored.equals(clusterParams)) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
@@ -323,7 +340,8 @@ public final class DataDirectory implements AutoCloseable {
         String text = "format=" + FORMAT + "\nnode=" + nodeId + "\ndisk=" + identity.storageId() + "\nincarnation="
                 + identity.incarnation() + "\nshards="
                 + identity.clusterParams().shards() + "\ngroups="
-                + identity.clusterParams().groups() + (identity.hasRejoined() ? "\nrejoined=1\n" : "\n");
+                + identity.clusterParams().groups() + "\nmembers="
+                + identity.clusterParams().members() + (identity.hasRejoined() ? "\nrejoined=1\n" : "\n");
         for (String name : List.of(IDENTITY_FILE, IDENTITY_COPY)) {
             DurableFile.replace(path, name, StandardCharsets.UTF_8.encode(withChecksum(text)));
         }

@@ -2,11 +2,10 @@ package io.grape.node;
 
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
-import java.util.List;
 
 /**
- * Restores the number of data groups with which a single node founded its cluster. A new node has one, but its directory
- * may have been created with another setting.
+ * Restores the number of data groups with which a node's cluster was founded. The default depends on the replication
+ * factor, which may have changed since.
  */
 final class InitialGroups {
     private InitialGroups() {}
@@ -14,12 +13,12 @@ final class InitialGroups {
     /** Returns the configuration with the data directory's number filled in, unless it sets its own. */
     static NodeConfig resolve(NodeConfig config) {
         GroupSettings groups = config.groups();
-        if (!groups.isOnePerNode()
-                || groups.initialGroups() > 0
-                || !config.initialMembers().equals(List.of(config.nodeId()))) {
+        if (groups.isFixed() || groups.initialGroups() > 0) {
             return config;
         }
-        int count = DataDirectory.storedGroups(config.dataDirectory()).orElse(1);
-        return count <= 1 || count > groups.shards() ? config : config.withGroups(groups.withInitialGroups(count));
+        int count = DataDirectory.storedGroups(config.dataDirectory()).orElse(config.groupCount());
+        return count == config.groupCount() || count > groups.shards()
+                ? config
+                : config.withGroups(groups.withInitialGroups(count));
     }
 }

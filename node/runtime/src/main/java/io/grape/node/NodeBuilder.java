@@ -332,10 +332,8 @@ final class NodeBuilder {
     }
 
     private DataDirectory openDataDirectory() {
-        return register(DataDirectory.open(
-                config.dataDirectory(),
-                config.nodeId(),
-                new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount())));
+        return register(
+                DataDirectory.open(config.dataDirectory(), config.nodeId(), DataDirectory.ClusterParams.of(config)));
     }
 
     private List<Integer> initialVoters(int groupId, DataDirectory data) {
@@ -703,7 +701,7 @@ final class NodeBuilder {
         PlacementSettings settings = config.groups().placement();
         return new PlacementPolicy(
                 settings.replicas(),
-                config.groups().isOnePerNode(),
+                config.groups().growth(),
                 Short.MAX_VALUE,
                 TimeUnit.SECONDS.toNanos(settings.replaceAfterSeconds()),
                 TimeUnit.MILLISECONDS.toNanos(config.timing().electionTimeoutMs()));

@@ -31,8 +31,7 @@ public final class WipedFounderCheck {
                             + " To found a new cluster, use another port and directory: endpoint={} peer={}",
                     config.endpoint(),
                     peer.getHostAddress());
-            var params = new DataDirectory.ClusterParams(
-                    config.groups().shards(), InitialGroups.resolve(config).groupCount());
+            var params = DataDirectory.ClusterParams.of(InitialGroups.resolve(config));
             DataDirectory.createForRejoin(config.dataDirectory(), config.nodeId(), params);
         });
     }

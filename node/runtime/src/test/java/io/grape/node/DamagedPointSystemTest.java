@@ -27,6 +27,7 @@ import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
 import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
@@ -252,7 +253,7 @@ class DamagedPointSystemTest {
                 new JournalSettings(16, 1, new CheckpointSettings(1, 1024, 300, 0, 256)),
                 defaults.aeron(),
                 defaults.limits(),
-                defaults.groups().withInitialGroups(1),
+                new GroupSettings(1024, GroupSettings.ONE_PER_NODE),
                 defaults.index(),
                 withoutScrub(defaults.operation())));
     }

@@ -20,7 +20,7 @@ class DataDirectoryTest {
         try (DataDirectory data = DataDirectory.open(directory.resolve("a"), 1)) {
             storageId = data.storageId();
             assertThat(storageId).isPositive();
-            assertThat(data.clusterParams()).isEqualTo(new DataDirectory.ClusterParams(1024, 1));
+            assertThat(data.clusterParams()).isEqualTo(new DataDirectory.ClusterParams(1024, 1, 1));
         }
         try (DataDirectory reopened = DataDirectory.open(directory.resolve("a"), 1);
                 DataDirectory other = DataDirectory.open(directory.resolve("b"), 1)) {
@@ -39,19 +39,26 @@ class DataDirectoryTest {
 
     @Test
     void rejectsMismatchedClusterParams() {
-        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3))
+        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3, 1))
                 .close();
-        assertThatThrownBy(() -> DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 4)))
+        assertThatThrownBy(() -> DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 4, 1)))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
                 .hasMessageContaining("1024 shards and 3 groups, but the configuration has 1024 and 4");
-        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3))
+        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3, 1))
                 .close();
     }
 
     @Test
+    void rejectsMembersAddedToTheConfiguration() {
+        DataDirectory.open(directory, 1).close();
+        assertThatThrownBy(() -> DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 1, 3)))
+                .hasMessageContainingAll("cluster.members has 3", "grape serve --join");
+    }
+
+    @Test
     void everyBitFlipInIdentityIsDetectedOrHarmless() throws Exception {
-        DataDirectory.ClusterParams clusterParams = new DataDirectory.ClusterParams(1024, 1);
+        DataDirectory.ClusterParams clusterParams = new DataDirectory.ClusterParams(1024, 1, 1);
         long storageId;
         try (DataDirectory data = DataDirectory.open(directory, 1, clusterParams)) {
             storageId = data.storageId();

@@ -91,7 +91,7 @@ class EmbeddedGrapeTest {
                         JournalSettings.defaults(),
                         AeronSettings.embedded(),
                         NodeLimits.defaults(),
-                        GroupSettings.defaults(),
+                        GroupSettings.defaults().withInitialGroups(3),
                         IndexSettings.defaults(),
                         OperationSettings.embedded())));
             }

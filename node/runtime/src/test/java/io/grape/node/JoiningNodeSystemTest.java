@@ -11,6 +11,7 @@ import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.schema.Metric;
+import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.journal.JournalSet;
@@ -64,7 +65,7 @@ class JoiningNodeSystemTest {
                         defaults.journal(),
                         defaults.aeron(),
                         defaults.limits(),
-                        defaults.groups().withInitialGroups(1),
+                        new GroupSettings(1024, GroupSettings.ONE_PER_NODE),
                         defaults.index(),
                         defaults.operation())));
     }

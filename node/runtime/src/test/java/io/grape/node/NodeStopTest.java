@@ -95,8 +95,7 @@ class NodeStopTest {
         NodeEnvironment environment = new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), failingClock);
         assertThatThrownBy(() -> GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment))
                 .isInstanceOf(NoClassDefFoundError.class);
-        DataDirectory.ClusterParams clusterParams =
-                new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount());
+        DataDirectory.ClusterParams clusterParams = DataDirectory.ClusterParams.of(config);
         DataDirectory.open(directory, config.nodeId(), clusterParams).close();
     }
 }

@@ -11,6 +11,7 @@ import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
 import io.grape.node.config.HttpSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
@@ -52,7 +53,7 @@ class TlsClusterTest {
                 defaults.journal(),
                 defaults.aeron(),
                 defaults.limits(),
-                defaults.groups(),
+                new GroupSettings(1024, GroupSettings.ONE_PER_NODE),
                 defaults.index(),
                 new OperationSettings(HttpSettings.disabled(), new SecuritySettings(null, 10, tls))));
     }

@@ -139,9 +139,14 @@ public record ReplicaPlanner(
                 .toList();
     }
 
+    /** Returns whether one group with the given replication factor would leave some of the nodes without data. */
+    public static boolean outnumberReplicas(int nodeCount, int replicas) {
+        return nodeCount > (replicas == ALL_NODES ? ReplicaTable.MAX_VOTERS : replicas);
+    }
+
     /** Returns whether the cluster is healthy and stable, and has nodes that hold different groups. */
     public boolean canSwap() {
-        return nodes.size() > targetReplicaCount(nodes.size())
+        return outnumberReplicas(nodes.size(), replicas)
                 && unreachable.isEmpty()
                 && drains.isEmpty()
                 && groups.stream().allMatch(GroupReplicas::isConverged);

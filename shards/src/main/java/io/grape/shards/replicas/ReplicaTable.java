@@ -162,12 +162,12 @@ public final class ReplicaTable {
         return isNextId;
     }
 
-    /** Gives a serving group a new home node, if that node has no serving group and the old one has another. */
+    /** Gives a serving group a new home node that has none, if the old home has another group or no other is serving. */
     public boolean adopt(int groupId, int home) {
         GroupReplicas group = groups.get(groupId);
         return group != null
                 && group.phase() == GroupPhase.SERVING
-                && servingGroups(group.homeNodeId()) > 1
+                && (servingGroups(group.homeNodeId()) > 1 || !hasOtherServingGroup(groupId))
                 && servingGroups(home) == 0
                 && replace(group, group.withHome(home));
     }
@@ -180,9 +180,12 @@ public final class ReplicaTable {
 
     /** Marks a group as retiring so that its shards migrate away. At least one other group must be serving. */
     public boolean retire(int groupId) {
-        boolean hasOtherServingGroup = groups.values().stream()
+        return hasOtherServingGroup(groupId) && transition(groupId, GroupPhase.SERVING, GroupPhase.RETIRING);
+    }
+
+    private boolean hasOtherServingGroup(int groupId) {
+        return groups.values().stream()
                 .anyMatch(other -> other.groupId() != groupId && other.phase() == GroupPhase.SERVING);
-        return hasOtherServingGroup && transition(groupId, GroupPhase.SERVING, GroupPhase.RETIRING);
     }
 
     /** Returns a retiring group to the serving phase. */

@@ -2,6 +2,7 @@ package io.grape.simulation.node;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.cluster.placement.GroupGrowth;
 import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.codecs.FeatureVersion;
 import io.grape.node.assembly.AssemblySettings;
@@ -124,13 +125,16 @@ public record NodeSettings(
         return leases ? TIMING.withLease(LEASE_PERCENT) : TIMING;
     }
 
+    private GroupGrowth growth() {
+        if (maxGroups == groups) {
+            return GroupGrowth.FIXED;
+        }
+        return groups == 1 ? GroupGrowth.AUTOMATIC : GroupGrowth.PER_NODE;
+    }
+
     AssemblySettings assembly(int nodeId) {
         var placement = new PlacementPolicy(
-                Math.max(replicas, ReplicaPlanner.ALL_NODES),
-                maxGroups > groups,
-                maxGroups,
-                0,
-                TIMING.electionTimeoutNs());
+                Math.max(replicas, ReplicaPlanner.ALL_NODES), growth(), maxGroups, 0, TIMING.electionTimeoutNs());
         var balance = new BalanceSettings(
                 rebalances, BalanceSettings.defaults().mibPerSecond(), CONSISTENCY_CHECK_SECONDS * scale(), planner());
         return new AssemblySettings(

@@ -60,6 +60,7 @@ class MultiHostScenario {
                 new ClusterSpec(2, directory, GrapeCli.class.getName(), "none", FaultyCluster.FAST_START_JVM_OPTIONS);
         try (Network network = Network.create();
                 LocalCluster cluster = LocalCluster.create(spec, new SingleRemoteHost(network), false)) {
+            cluster.setClusterKey("groups", "per-node");
             network.addHost(REMOTE_NODE);
             cluster.start(REMOTE_NODE);
             try (EmbeddedGrape embedded = EmbeddedGrape.start(

@@ -72,6 +72,8 @@ public final class Demo {
         boolean removable = false;
         try (LocalCluster cluster = LocalCluster.create(spec, settings.keepRunning());
                 ShutdownHook _ = ShutdownHook.add("abandon-demo", () -> cleanUpOnShutdown(cluster))) {
+            // Three nodes would have one group by default, which would not show sharding.
+            cluster.setClusterKey("groups", "per-node");
             start(cluster, words);
             removable = passed && !settings.keepRunning();
         } finally {

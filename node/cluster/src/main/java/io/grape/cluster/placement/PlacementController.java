@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plans replica placement and the set of data groups on the metadata leader. A joining node receives replicas and its
- * own home group. A removed or drained node loses both. A node that stays unreachable is drained automatically if
- * other nodes can host its replicas.
+ * Plans replica placement and the set of data groups on the metadata leader. A joining node receives replicas and,
+ * depending on the {@link GroupGrowth}, its own home group. A removed or drained node loses both. A node that stays
+ * unreachable is drained automatically if other nodes can host its replicas.
  *
  * <p>The controller has no persistent state. Proposals are conditional on the state from which they were derived, so
  * a leader failure needs no cleanup and a stale leader is harmless.
@@ -153,8 +153,9 @@ public final class PlacementController implements Agent {
 
     private int reconcile(ReplicaPlanner plan, ReplicaView view, List<Integer> nodes, long nowNs) {
         int work = 0;
-        if (policy.createsGroups()) {
-            work += retireGroups(view, nodes) + abandonGroups(view, nodes, nowNs) + createGroup(plan, view);
+        if (policy.growth() != GroupGrowth.FIXED) {
+            work += retireGroups(view, nodes) + abandonGroups(view, nodes, nowNs);
+            work += needsGroupPerNode(plan, view, nowNs) ? createGroup(plan, view) : rehomeOnlyGroup(plan, view);
         }
         work += clearFinishedDrains(view, nodes);
         if (policy.replaceAfterNs() > 0) {
@@ -228,6 +229,41 @@ public final class PlacementController implements Agent {
             }
         }
         return false;
+    }
+
+    /** Only running nodes count, so that adding the replacement of a failed node does not divide the only group. */
+    private boolean needsGroupPerNode(ReplicaPlanner plan, ReplicaView view, long nowNs) {
+        long groups = view.groups().stream()
+                .filter(group -> group.phase().isInTable())
+                .count();
+        List<Integer> running = plan.eligibleNodes().stream()
+                .filter(node -> isRunning(node, nowNs))
+                .toList();
+        return policy.growth() == GroupGrowth.PER_NODE
+                || groups > 1
+                || ReplicaPlanner.outnumberReplicas(running.size(), policy.replicas());
+    }
+
+    /** A new leader regards every peer as recently active, so the peer must also have acknowledged an entry. */
+    private boolean isRunning(int nodeId, long nowNs) {
+        return nodeId == metadata.config().nodeId()
+                || (metadata.matchIndex(nodeId) > 0
+                        && metadata.isRecentlyActive(nodeId, policy.electionTimeoutNs(), nowNs));
+    }
+
+    /** Replaces a departing home node. Otherwise the group would retire, and all shards migrate, when the cluster grows. */
+    private int rehomeOnlyGroup(ReplicaPlanner plan, ReplicaView view) {
+        List<Integer> eligible = plan.eligibleNodes();
+        for (GroupReplicas group : view.groups()) {
+            List<Integer> candidates =
+                    group.voters().stream().filter(eligible::contains).toList();
+            if (group.phase() == GroupPhase.SERVING
+                    && !eligible.contains(group.homeNodeId())
+                    && !candidates.isEmpty()) {
+                return commands.adoptGroup(group.groupId(), candidates.getFirst()) ? 1 : 0;
+            }
+        }
+        return 0;
     }
 
     /** Gives one node at a time a home group. The node must be reachable and have caught up with the metadata. */

@@ -14,13 +14,13 @@ import java.util.List;
  * The placement settings that a node applies while it leads the metadata group.
  *
  * @param replicas replication factor, or {@link ReplicaPlanner#ALL_NODES}
- * @param createsGroups whether a data group is created for each joining node
+ * @param growth when data groups are added
  * @param maxGroups highest group id; only tests set it below the limit of the shard table
  * @param replaceAfterNs time after which an unreachable node is drained, or 0 to disable automatic drains
  * @param electionTimeoutNs time within which a healthy node is expected to respond
  */
 public record PlacementPolicy(
-        int replicas, boolean createsGroups, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
+        int replicas, GroupGrowth growth, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
     private static final int UNREACHABLE_AFTER_TIMEOUTS = 100;
 
     /** Creates a replica planner for the given cluster state. */

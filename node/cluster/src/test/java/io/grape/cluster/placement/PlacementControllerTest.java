@@ -22,13 +22,16 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests group and replica placement as nodes join, drain, leave and fail. */
 class PlacementControllerTest {
     private static final long TIMEOUT_NS = 100_000_000;
     private static final PlacementPolicy FULL_REPLICATION =
-            new PlacementPolicy(ReplicaPlanner.ALL_NODES, true, 5, 0, TIMEOUT_NS);
-    private static final PlacementPolicy THREE_REPLICAS = new PlacementPolicy(3, true, 5, 0, TIMEOUT_NS);
+            new PlacementPolicy(ReplicaPlanner.ALL_NODES, GroupGrowth.PER_NODE, 5, 0, TIMEOUT_NS);
+    private static final PlacementPolicy THREE_REPLICAS =
+            new PlacementPolicy(3, GroupGrowth.PER_NODE, 5, 0, TIMEOUT_NS);
 
     @TempDir
     private Path directory;
@@ -95,9 +98,60 @@ class PlacementControllerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1", "3", "5"})
+    void oneGroupIsKeptUntilNodesOutnumberReplicas(int replicas) throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 1, 1, automatic(replicas), true)) {
+            for (int node = 2; node <= replicas; node++) {
+                join(cluster, node);
+            }
+            cluster.advance(3_000);
+            assertThat(groups(cluster)).hasSize(1);
+            assertThat(cluster.voters(1)).hasSize(replicas);
+
+            int nodes = replicas + 1;
+            join(cluster, nodes);
+            ClusterState state = cluster.node(1).cluster();
+            cluster.runUntil(
+                    "shards in the last group",
+                    () -> shardCount(cluster, nodes) > 0 && !state.rebalance().isRunning());
+            assertThat(state.rebalance().runId()).as("no shard migrates twice").isOne();
+            assertThat(IntStream.rangeClosed(1, nodes).map(node -> replicaCount(cluster, node)))
+                    .containsOnly(replicas);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "3"})
+    void replacingAFailedNodeKeepsTheNumberOfGroups(int groups) throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 3, groups, automatic(3))) {
+            cluster.runUntil("the initial placement to settle", cluster::isSettled);
+            cluster.kill(1);
+            cluster.advance(500);
+            join(cluster, 4);
+            int leader = cluster.metadataLeader().nodeId();
+            cluster.kill(leader);
+            cluster.start(leader);
+            cluster.advance(3_000);
+            cluster.proposeUntil(
+                    "a replacement", commands -> commands.drain(new Drain(1, 4, false)), () -> isDraining(cluster, 1));
+            cluster.runUntil("node 1 to be empty", () -> replicaCount(cluster, 1) == 0 && cluster.isSettled());
+
+            assertThat(groups(cluster))
+                    .filteredOn(group -> group.phase() == GroupPhase.SERVING)
+                    .extracting(GroupReplicas::homeNodeId)
+                    .hasSize(groups)
+                    .doesNotContain(1);
+        }
+    }
+
+    private static PlacementPolicy automatic(int replicas) {
+        return new PlacementPolicy(replicas, GroupGrowth.AUTOMATIC, 6, 0, TIMEOUT_NS);
+    }
+
     @Test
     void everyNodeOfTwelveHasOneGroupAndThreeReplicas() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, true, 12, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.PER_NODE, 12, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 1, 4, policy, true)) {
             for (int node = 2; node <= 12; node++) {
                 cluster.start(node);
@@ -124,7 +178,7 @@ class PlacementControllerTest {
     @Test
     void largeGroupsAreSeparatedOnceMeasurementsHaveSettled() throws Exception {
         var settings = new RebalanceSettings(new PlannerLimits(0.1, 0.05, 0.05, 3 * TIMEOUT_NS), true);
-        PlacementPolicy policy = new PlacementPolicy(1, false, 4, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(1, GroupGrowth.FIXED, 4, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 2, 4, policy, settings)) {
             long[] bytes = new long[PlacementCluster.SHARDS];
             Arrays.setAll(bytes, shard -> cluster.initialTable().groupOf(shard) % 2 == 1 ? 1 << 30 : 1 << 20);
@@ -139,7 +193,7 @@ class PlacementControllerTest {
     @Test
     void automaticRunNeedsDeviationHealthyReplicasAndSettledLoad() throws Exception {
         var settings = new RebalanceSettings(new PlannerLimits(0.1, 0.05, 0.05, 5 * TIMEOUT_NS), true);
-        PlacementPolicy policy = new PlacementPolicy(1, false, 2, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(1, GroupGrowth.FIXED, 2, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 1, 2, policy, settings)) {
             ClusterState state = cluster.node(1).cluster();
             overloadFirstGroup(cluster, 0.09);
@@ -169,7 +223,7 @@ class PlacementControllerTest {
     @Test
     void initialMembersBeyondVoterLimitAreAdded() throws Exception {
         try (PlacementCluster cluster =
-                new PlacementCluster(directory, 11, 1, new PlacementPolicy(3, false, 1, 0, TIMEOUT_NS))) {
+                new PlacementCluster(directory, 11, 1, new PlacementPolicy(3, GroupGrowth.FIXED, 1, 0, TIMEOUT_NS))) {
             cluster.runUntil(
                     "the last member to be added",
                     () -> cluster.node(11).cluster().nodes().size() == 11);
@@ -302,7 +356,7 @@ class PlacementControllerTest {
 
     @Test
     void unreachableNodeIsDrainedAndCanRecover() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, false, 2, 2_000_000_000L, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.FIXED, 2, 2_000_000_000L, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 2, policy)) {
             join(cluster, 4);
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
@@ -324,7 +378,7 @@ class PlacementControllerTest {
     /** The later failures hit voters of the group that was parked after the first one. */
     @Test
     void survivorsOfPermanentFailuresHoldEqualShares() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, true, 12, 2_000_000_000L, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.PER_NODE, 12, 2_000_000_000L, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 7, 7, policy, true)) {
             List<Integer> running = new ArrayList<>(List.of(1, 2, 3, 4, 5, 6, 7));
             awaitEqualShares(cluster, running);
@@ -514,7 +568,7 @@ class PlacementControllerTest {
     /** The metadata group cannot tell whether the group's leader has started to add the node. */
     @Test
     void revertedAssignmentReleasesNode() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(3, false, 1, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(3, GroupGrowth.FIXED, 1, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, policy)) {
             join(cluster, 4);
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
@@ -531,7 +585,7 @@ class PlacementControllerTest {
 
     @Test
     void stalePlanDoesNotOverrideOperatorAssignment() throws Exception {
-        PlacementPolicy policy = new PlacementPolicy(ReplicaPlanner.ALL_NODES, false, 1, 0, TIMEOUT_NS);
+        PlacementPolicy policy = new PlacementPolicy(ReplicaPlanner.ALL_NODES, GroupGrowth.FIXED, 1, 0, TIMEOUT_NS);
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, policy)) {
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
             PlacementNode leader = cluster.metadataLeader();

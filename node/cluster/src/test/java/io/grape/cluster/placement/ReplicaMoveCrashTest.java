@@ -19,7 +19,7 @@ class ReplicaMoveCrashTest {
     private static final int GROUP = 1;
     private static final int FROM = 1;
     private static final int TO = 4;
-    private static final PlacementPolicy POLICY = new PlacementPolicy(3, false, 1, 0, 100_000_000);
+    private static final PlacementPolicy POLICY = new PlacementPolicy(3, GroupGrowth.FIXED, 1, 0, 100_000_000);
 
     @TempDir
     private Path directory;

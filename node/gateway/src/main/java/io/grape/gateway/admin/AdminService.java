@@ -61,7 +61,8 @@ public final class AdminService {
                         .toList(),
                 status.groups().stream()
                         .map(group -> ClusterState.Group.of(status, group))
-                        .toList());
+                        .toList(),
+                status.atomicity());
     }
 
     /** Returns the members of {@link #cluster}. */

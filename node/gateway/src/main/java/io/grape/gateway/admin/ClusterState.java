@@ -16,6 +16,7 @@ import java.util.List;
  * @param points number of points in all collections
  * @param members nodes in ascending id order
  * @param groups groups in ascending id order, starting with the metadata group
+ * @param atomicity explains which writes are atomic with these groups
  */
 public record ClusterState(
         int nodeId,
@@ -25,7 +26,8 @@ public record ClusterState(
         int shards,
         long points,
         List<Member> members,
-        List<Group> groups) {
+        List<Group> groups,
+        String atomicity) {
     /**
      * A node of the cluster.
      *

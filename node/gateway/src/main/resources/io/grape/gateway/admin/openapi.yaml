@@ -259,6 +259,7 @@ components:
         points: {type: integer, format: int64}
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
         groups: {type: array, items: {$ref: '#/components/schemas/Group'}}
+        atomicity: {type: string, description: Explains which writes are atomic with these groups}
     Member:
       type: object
       properties:

@@ -79,7 +79,7 @@ export function clusterPage(signal) {
     patch(source, `Connected to node ${cluster.node_id}`);
     patch(overview, summary(cluster), reasonList(cluster), welcome(cluster));
     patch(nodes, nodeTable(cluster.members));
-    patch(groups, groupTable(cluster.groups));
+    patch(groups, groupTable(cluster.groups), h('p', {}, muted(cluster.atomicity)));
     const metrics = await fetchText('GET', '/metrics', undefined, signal);
     patch(resources, capacity(cluster.node_id, metrics));
     traffic.update(metrics);

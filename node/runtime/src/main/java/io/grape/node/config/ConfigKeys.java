@@ -59,16 +59,18 @@ public final class ConfigKeys {
             new ConfigKey(
                     "cluster",
                     "groups",
-                    INTEGER,
-                    "Number of data groups, fixed at bootstrap; 0 creates one per node, "
-                            + "including nodes that join later",
-                    config -> config.groups().groups()),
+                    "integer or per-node",
+                    "Number of data groups, fixed at bootstrap; 0 keeps one until the nodes outnumber cluster.replicas, "
+                            + "and then one per node; per-node gives every node one from the start",
+                    config -> config.groups().groups() == GroupSettings.ONE_PER_NODE
+                            ? GroupSettings.ONE_PER_NODE_NAME
+                            : config.groups().groups()),
             new ConfigKey(
                     "cluster",
                     "initial-groups",
                     INTEGER,
-                    "Number of data groups at bootstrap when cluster.groups is 0; "
-                            + "0 creates one per initial member",
+                    "Number of data groups at bootstrap, unless cluster.groups fixes it; 0 derives it from the "
+                            + "initial members. A cluster with several groups adds one for each node that has none",
                     config -> config.groups().initialGroups()),
             new ConfigKey(
                     "cluster",

@@ -1,20 +1,28 @@
 package io.grape.node.config;
 
+import io.grape.cluster.placement.GroupGrowth;
 import io.grape.codecs.GrapeException;
 import io.grape.shards.ShardTable;
+import io.grape.shards.replicas.ReplicaPlanner;
 
 /**
  * Sharding and replica placement settings. The shard and group settings are fixed at bootstrap and must match on all
  * nodes.
  *
  * @param shards number of shards, a power of two
- * @param groups number of data groups, or {@link #ONE_PER_NODE}
- * @param initialGroups with one group per node, the number of groups at bootstrap; 0 chooses it automatically
+ * @param groups a fixed number of data groups, {@link #AUTOMATIC} or {@link #ONE_PER_NODE}
+ * @param initialGroups number of groups at bootstrap, unless {@code groups} fixes it; 0 chooses it automatically
  * @param placement replica placement settings
  */
 public record GroupSettings(int shards, int groups, int initialGroups, PlacementSettings placement) {
+    /** Keeps one data group until the nodes outnumber the replicas, and then one per node. */
+    public static final int AUTOMATIC = 0;
+
     /** Creates one data group per initial member, and another for each node that joins. */
-    public static final int ONE_PER_NODE = 0;
+    public static final int ONE_PER_NODE = Integer.MIN_VALUE;
+
+    /** How a configuration file spells {@link #ONE_PER_NODE}. */
+    static final String ONE_PER_NODE_NAME = "per-node";
 
     /** Validates the settings. */
     public GroupSettings {
@@ -23,7 +31,7 @@ public record GroupSettings(int shards, int groups, int initialGroups, Placement
         } catch (GrapeException ex) {
             throw NodeConfig.invalid("cluster.shards: " + ex.getMessage());
         }
-        if (groups < 0 || groups > shards) {
+        if (groups != ONE_PER_NODE && (groups < 0 || groups > shards)) {
             throw NodeConfig.invalid("cluster.groups: " + groups + " must be between 0 and the shard count, " + shards);
         }
         if (initialGroups < 0 || initialGroups > shards) {
@@ -47,13 +55,33 @@ public record GroupSettings(int shards, int groups, int initialGroups, Placement
         return new GroupSettings(shards, groups, count, placement);
     }
 
-    /** Returns whether a data group is created for each joining node. */
-    public boolean isOnePerNode() {
-        return groups == ONE_PER_NODE;
+    /** Returns whether the number of data groups never changes. */
+    public boolean isFixed() {
+        return growth() == GroupGrowth.FIXED;
     }
 
-    /** Returns the defaults: 1024 shards and one group per node. */
+    /** Returns when the cluster adds data groups. */
+    public GroupGrowth growth() {
+        return switch (groups) {
+            case AUTOMATIC -> GroupGrowth.AUTOMATIC;
+            case ONE_PER_NODE -> GroupGrowth.PER_NODE;
+            default -> GroupGrowth.FIXED;
+        };
+    }
+
+    int groupsAtBootstrap(int members) {
+        if (isFixed()) {
+            return groups;
+        }
+        if (initialGroups > 0) {
+            return initialGroups;
+        }
+        boolean isPerNode = groups == ONE_PER_NODE || ReplicaPlanner.outnumberReplicas(members, placement.replicas());
+        return isPerNode ? Math.min(members, shards) : 1;
+    }
+
+    /** Returns the defaults: 1024 shards and {@link #AUTOMATIC} groups. */
     public static GroupSettings defaults() {
-        return new GroupSettings(ShardTable.DEFAULT_SHARD_COUNT, ONE_PER_NODE);
+        return new GroupSettings(ShardTable.DEFAULT_SHARD_COUNT, AUTOMATIC);
     }
 }

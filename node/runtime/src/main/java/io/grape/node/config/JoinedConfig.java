@@ -46,6 +46,10 @@ public final class JoinedConfig {
             }
         }
         cluster.put("members", ConfigKeys.members(members));
+        if (!leader.groups().isFixed()) {
+            // The default depends on cluster.replicas, which may differ from its value at bootstrap.
+            cluster.put("initial-groups", leader.groupCount());
+        }
         return "node: {id: " + nodeId + "}\n" + toYaml(sections);
     }
 

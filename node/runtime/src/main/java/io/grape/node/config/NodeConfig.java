@@ -59,7 +59,7 @@ public record NodeConfig(
     /** Validates the configuration and copies the member list. */
     public NodeConfig {
         members = List.copyOf(members);
-        if (!groups.isOnePerNode() && operation.threads().pipelines() > groups.groups()) {
+        if (groups.isFixed() && operation.threads().pipelines() > groups.groups()) {
             throw invalid("threads.pipelines: " + operation.threads().pipelines() + " exceeds cluster.groups, "
                     + groups.groups() + ", but each pipeline needs a group; use fewer pipelines");
         }
@@ -166,12 +166,7 @@ public record NodeConfig(
 
     /** Returns the number of data groups at bootstrap. */
     public int groupCount() {
-        if (!groups.isOnePerNode()) {
-            return groups.groups();
-        }
-        return groups.initialGroups() > 0
-                ? groups.initialGroups()
-                : Math.min(initialMembers().size(), groups.shards());
+        return groups.groupsAtBootstrap(initialMembers().size());
     }
 
     /** Returns the number of dedicated pipeline threads on this machine, which is 0 in shared mode. */
@@ -181,7 +176,7 @@ public record NodeConfig(
 
     private static int pipelineThreads(OperationSettings operation, GroupSettings groups) {
         int pipelines = operation.threads().pipelinesFor(Runtime.getRuntime().availableProcessors());
-        return Math.min(pipelines, groups.isOnePerNode() ? groups.shards() : groups.groups());
+        return Math.min(pipelines, groups.isFixed() ? groups.groups() : groups.shards());
     }
 
     private static void checkPinnedThreads(Set<String> pinned, int pipelineThreads) {

@@ -210,7 +210,7 @@ public final class NodeConfigFile {
         NodeConfig config = read(defaultEndpoint);
         OperationSettings operation = config.operation();
         QdrantVariables.checkTls(operation, variables);
-        requireEffect(config, "cluster.initial-groups", config.groups().isOnePerNode(), "cluster.groups is not 0");
+        requireEffect(config, "cluster.initial-groups", !config.groups().isFixed(), "cluster.groups is not 0");
         requireEffect(config, "http.", operation.http().enabled(), "http.enabled is false");
         requireEffect(config, "http.plain-text", operation.security().tls() != null, "tls.certificate is not set");
         requireEffect(config, "index.", config.index().enabled(), "index.enabled is false");
@@ -280,7 +280,7 @@ public final class NodeConfigFile {
                 limits(limits),
                 new GroupSettings(
                         integer("cluster", "shards", GroupSettings.defaults().shards()),
-                        integer("cluster", "groups", GroupSettings.ONE_PER_NODE),
+                        groups(),
                         integer("cluster", "initial-groups", 0),
                         placement(PlacementSettings.defaults())),
                 index(IndexSettings.defaults()),
@@ -290,6 +290,12 @@ public final class NodeConfigFile {
                         balance(),
                         threads(),
                         integer("scrub", "mib-per-s", OperationSettings.DEFAULT_SCRUB_MIB_PER_SECOND)));
+    }
+
+    private int groups() {
+        return GroupSettings.ONE_PER_NODE_NAME.equals(value("cluster", "groups"))
+                ? GroupSettings.ONE_PER_NODE
+                : integer("cluster", "groups", GroupSettings.AUTOMATIC);
     }
 
     private ThreadSettings threads() {

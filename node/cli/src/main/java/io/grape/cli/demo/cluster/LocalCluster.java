@@ -165,6 +165,15 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Adds a key to the {@code cluster} section of every node's configuration. Call before any node starts. */
+    public void setClusterKey(String key, Object value) throws IOException {
+        for (int nodeId : nodeIds()) {
+            Path file = NodeProcess.configFile(spec.directory().resolve("node-" + nodeId));
+            Files.writeString(
+                    file, Files.readString(file).replace("cluster:\n", "cluster:\n  " + key + ": " + value + "\n"));
+        }
+    }
+
     /** Makes the nodes use TLS on their Aeron connections, including nodes added later. Call before any node starts. */
     public void enableTls() throws IOException {
         List<String> addresses = IntStream.rangeClosed(1, MAX_TLS_HOSTS)

@@ -1,0 +1,13 @@
+package io.grape.cluster.placement;
+
+/** When a cluster adds data groups. */
+public enum GroupGrowth {
+    /** Never: the groups of the bootstrap are kept, even if nodes leave. */
+    FIXED,
+
+    /** A cluster with one group keeps it until its nodes outnumber its replicas. Any other has one group per node. */
+    AUTOMATIC,
+
+    /** Every node has a group, even if all nodes hold all data. */
+    PER_NODE
+}
