@@ -1,6 +1,5 @@
 package io.grape.client;
 
-import io.grape.client.GrapeClient;
 import io.grape.client.callback.HitCursor;
 import io.grape.client.callback.PointCursor;
 import io.grape.client.callback.SearchOptions;

@@ -1,6 +1,5 @@
 package io.grape.node;
 
-import io.grape.client.collection.UpdateException;
 import static io.grape.model.query.QueryRequest.nearest;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PlainMessages;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
@@ -131,7 +131,11 @@ class MessageFamiliesTest {
                             result.replaced(),
                             result.duplicate(),
                             comparable(result.positions(), 0));
-                case GrapeException error -> List.of(error instanceof UpdateException ? "UpdateException" : "Exception", error.code(), error.getMessage());
+                case GrapeException error ->
+                    List.of(
+                            error instanceof UpdateException ? "UpdateException" : "Exception",
+                            error.code(),
+                            error.getMessage());
                 case List<?> list ->
                     list.stream()
                             .map(element -> comparable(element, collectionId))

@@ -1,6 +1,5 @@
 package io.grape.simulation.workload;
 
-import io.grape.codecs.Operation;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.client.internal.call.CatalogClient;
 import io.grape.client.internal.call.CollectionBinding;
@@ -9,6 +8,7 @@ import io.grape.client.internal.routing.RequestRouter;
 import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.client.internal.session.RequestSlot;
+import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PayloadPath;
 import io.grape.model.schema.CollectionDefinition;

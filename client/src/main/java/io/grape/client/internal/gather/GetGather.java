@@ -1,6 +1,5 @@
 package io.grape.client.internal.gather;
 
-import io.grape.codecs.sbe.GetReplyDecoder.PointsDecoder;
 import io.grape.client.internal.session.ReplyHandler;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;

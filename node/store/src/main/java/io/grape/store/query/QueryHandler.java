@@ -1,6 +1,5 @@
 package io.grape.store.query;
 
-import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -18,7 +17,6 @@ import io.grape.shards.ShardCoverage;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.ownership.ReadableShards;
 import io.grape.store.request.ResponseSender;
-import io.grape.vectors.model.VectorsException;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.grape.store.query;
 
-import io.grape.codecs.GrapeException;
 import io.grape.codecs.BackPressure;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -70,14 +70,13 @@ final class ReadDispatcher implements ReadExecutor {
         }
     }
 
-/** The store validates the query, so that both message families get the same error. */
-private static RuntimeException asRejection(VectorsException failure) {
-return switch (failure.reason()) {
-                case INVALID_VECTOR ->
-                    new GrapeException(ErrorCode.NOT_FINITE, "the query is invalid: " + failure.getMessage(), failure);
-                case INVALID_EF ->
-                    new GrapeException(ErrorCode.INVALID_EF, String.valueOf(failure.getMessage()), failure);
-                default -> failure;
-            };
-}
+    /** The store validates the query, so that both message families get the same error. */
+    private static RuntimeException asRejection(VectorsException failure) {
+        return switch (failure.reason()) {
+            case INVALID_VECTOR ->
+                new GrapeException(ErrorCode.NOT_FINITE, "the query is invalid: " + failure.getMessage(), failure);
+            case INVALID_EF -> new GrapeException(ErrorCode.INVALID_EF, String.valueOf(failure.getMessage()), failure);
+            default -> failure;
+        };
+    }
 }

@@ -23,7 +23,6 @@ import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;

@@ -1,6 +1,5 @@
 package io.grape.store.apply;
 
-import io.grape.model.update.Update;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grape.codecs.RequestView;
@@ -21,6 +20,7 @@ import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateCodec;
 import io.grape.model.key.ShardKey;
 import io.grape.model.log.UpdateBatches;
+import io.grape.model.update.Update;
 import io.grape.platform.testing.GoldenFiles;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
@@ -164,8 +164,8 @@ public final class GoldenLog implements AutoCloseable {
                         .encode(buffer);
             case "plain" -> plainUpsert(text.getBytes(UTF_8), buffer);
             case "keyed-upsert", "keyed-delete" -> keyed(kind.equals("keyed-upsert"), text.split(" "), buffer);
-case "key" -> createKey(text.split(" "), buffer);
-case "import" -> importRow(text.getBytes(UTF_8), buffer);
+            case "key" -> createKey(text.split(" "), buffer);
+            case "import" -> importRow(text.getBytes(UTF_8), buffer);
             case "update" ->
                 update(
                         UpdateBatches.encode(Trees.fromJson(text)
@@ -220,7 +220,7 @@ case "import" -> importRow(text.getBytes(UTF_8), buffer);
 
     /** The arguments are a collection, a numeric shard key, an id and optionally a vector name. */
     private int keyed(boolean isUpsert, String[] arguments, ExpandableArrayBuffer buffer) {
-int collectionId = idOf(arguments[0]);
+        int collectionId = idOf(arguments[0]);
         byte[] key = ShardKey.of(Long.parseLong(arguments[1])).toBytes();
         PointId id = arguments[2].contains("-")
                 ? PointId.of(UUID.fromString(arguments[2]))
@@ -252,16 +252,20 @@ int collectionId = idOf(arguments[0]);
                 .limit();
     }
 
-private int createKey(String[] arguments, ExpandableArrayBuffer buffer) {
-Update create = Update.KeyChange.CREATE.shardKey(ShardKey.of(Long.parseLong(arguments[1])));
-return copy(new Requests().update(0, 0, idOf(arguments[0]), UpdateBatches.encode(List.of(create))), buffer);
-}
+    private int createKey(String[] arguments, ExpandableArrayBuffer buffer) {
+        Update create = Update.KeyChange.CREATE.shardKey(ShardKey.of(Long.parseLong(arguments[1])));
+        return copy(new Requests().update(0, 0, idOf(arguments[0]), UpdateBatches.encode(List.of(create))), buffer);
+    }
 
-private int idOf(String name) {
-return replica.machine.catalog().all().stream().filter(collection -> collection.name().equals(name)).findFirst().orElseThrow().id();
-}
+    private int idOf(String name) {
+        return replica.machine.catalog().all().stream()
+                .filter(collection -> collection.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .id();
+    }
 
-private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {
+    private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {
         Row row = new Row()
                 .reset(0, 100, 1)
                 .putDense(replica.machine.catalog().byId(COLLECTION).defaultColumn(), new float[] {3, 4})
