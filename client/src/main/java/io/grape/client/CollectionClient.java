@@ -87,7 +87,7 @@ public final class CollectionClient {
     }
 
     /** Returns the collection as last looked up, without a request. For its counts, use {@link #describe}. */
-    public CollectionInfo collection() {
+    public CollectionInfo info() {
         return binding.cached();
     }
 
@@ -275,7 +275,7 @@ public final class CollectionClient {
         if (request.orderBy() != null) {
             throw ModelException.badRequest("scrollAll cannot order by a field; call scroll with start_from instead");
         }
-        StrictMode strict = StrictMode.of(collection().schema());
+        StrictMode strict = StrictMode.of(info().schema());
         if (strict != null && request.limit() > strict.limit(StrictMode.Limit.MAX_QUERY_LIMIT)) {
             return scrollAll(request.limit((int) strict.limit(StrictMode.Limit.MAX_QUERY_LIMIT)));
         }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:9410"))) {
- *     CollectionClient films = client.on(client.createCollection("films", 3, Metric.COSINE));
+ *     CollectionClient films = client.createCollection("films", 3, Metric.COSINE);
  *     films.upsert(Point.of(1, new float[] {0.9f, 0.1f, 0f}, Map.of("title", "Alien")));
  *
  *     for (Hit hit : films.query(nearest(1f, 0f, 0.1f).limit(5))) {
@@ -142,7 +142,7 @@ public final class GrapeClient implements AutoCloseable {
      * @param metric distance metric used by searches
      * @return the new or existing collection
      */
-    public CollectionInfo createCollection(String name, int dimension, Metric metric) {
+    public CollectionClient createCollection(String name, int dimension, Metric metric) {
         return createCollection(name, CollectionSchema.of(dimension, metric));
     }
 
@@ -153,13 +153,13 @@ public final class GrapeClient implements AutoCloseable {
      * @throws GrapeException with {@code COLLECTION_EXISTS} if the name belongs to an alias or to a collection with a
      *     different schema, or {@code VALIDATION_FAILED} if an argument is invalid
      */
-    public CollectionInfo createCollection(String name, CollectionSchema schema) {
-        return catalog.create(name, schema, false);
+    public CollectionClient createCollection(String name, CollectionSchema schema) {
+        return on(catalog.create(name, schema, false));
     }
 
     /** Creates a collection, and fails with {@code COLLECTION_EXISTS} if the name is in use, whatever its schema. */
-    public CollectionInfo createNewCollection(String name, CollectionSchema schema) {
-        return catalog.create(name, schema, true);
+    public CollectionClient createNewCollection(String name, CollectionSchema schema) {
+        return on(catalog.create(name, schema, true));
     }
 
     /**
@@ -178,14 +178,15 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Looks up a collection. Each call queries the cluster, so reuse the result.
+     * Looks up a collection. Each call queries the cluster, so reuse the result. Like that of {@link #createCollection}, it
+     * stays with this collection whichever names it has later; {@link #on(String)} follows the name instead.
      *
      * @param name the collection's name or an alias
-     * @return the collection's current description
+     * @return the collection, whose {@link CollectionClient#info} has the counts of this lookup
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
      */
-    public CollectionInfo collection(String name) {
-        return catalog.get(name);
+    public CollectionClient collection(String name) {
+        return on(catalog.get(name));
     }
 
     /** Looks up a collection that may not exist, by name or alias. */

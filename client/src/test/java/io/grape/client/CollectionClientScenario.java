@@ -105,7 +105,7 @@ class CollectionClientScenario extends ClientFixture {
         };
         try (GrapeClient client = connect()) {
             CollectionClient words = client.on(WORDS);
-            assertThat(words.collection()).isEqualTo(WORDS);
+            assertThat(words.info()).isEqualTo(WORDS);
             List<Position> minPositions = List.of(new Position(1, 11), new Position(2, 22));
             assertThat(words.withConsistency(Consistency.atLeast(minPositions)).count())
                     .isEqualTo(new CountResult(300, List.of(new Position(1, 71), new Position(2, 72))));

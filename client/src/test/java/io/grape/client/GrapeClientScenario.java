@@ -62,7 +62,7 @@ class GrapeClientScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
-            assertThat(client.createCollection("words", 2, Metric.COSINE))
+            assertThat(client.createCollection("words", 2, Metric.COSINE).info())
                     .isEqualTo(new CollectionInfo(CollectionDefinition.of(7, "words", 2, Metric.COSINE), 5, 0, 0));
             assertThatThrownBy(() -> client.collection("absent"))
                     .hasMessageContaining("collection 'absent' does not exist");

@@ -237,7 +237,7 @@ class UpdateScenario extends ClientFixture {
                     accept(node, request);
                 }
             };
-            assertThat(client.on("words").collection().id()).isEqualTo(7);
+            assertThat(client.on("words").info().id()).isEqualTo(7);
             target.set(8);
             client.on("words").update(INCREMENT_ALL);
         }

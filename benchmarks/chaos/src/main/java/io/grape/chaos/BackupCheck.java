@@ -95,7 +95,7 @@ final class BackupCheck implements Runnable {
         List<Point> points = IntStream.range(0, POINTS_PER_ROUND)
                 .mapToObj(i -> Point.of((long) i << Integer.SIZE | writes, new float[] {writes}))
                 .toList();
-        client.on(client.createCollection(SOURCE, 1, Metric.DOT)).upsert(points);
+        client.createCollection(SOURCE, 1, Metric.DOT).upsert(points);
         points.forEach(point -> acknowledged.put(point.id(), (float) writes));
         writes++;
         try (BackupRepository repository = BackupRepository.open(directory.toString(), null)) {

@@ -176,7 +176,7 @@ final class ChaosClient implements Runnable {
                 .attemptTimeout(Duration.ofMillis(300))
                 .build());
         this.callbacks = client.callbacks(TIMEOUT);
-        this.collection = client.collection(collection);
+        this.collection = client.collection(collection).info();
     }
 
     @Override

@@ -278,7 +278,7 @@ public final class ChaosRun {
         long deadlineNs = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
         while (true) {
             try {
-                return monitorClient.createCollection(name, schema);
+                return monitorClient.createCollection(name, schema).info();
             } catch (GrapeException e) {
                 if (System.nanoTime() - deadlineNs > 0) {
                     throw e;
@@ -432,7 +432,7 @@ public final class ChaosRun {
 
     private void verifyLedger(Map<Long, ChaosClient.LedgerEntry> ledger, int batchSize) {
         LedgerCheck check = new LedgerCheck(ledger);
-        CollectionInfo collection = monitorClient.collection(COLLECTION);
+        CollectionInfo collection = monitorClient.collection(COLLECTION).info();
         ReplicaPlacement placement = monitorClient.admin().placement();
         for (int node = 1; node <= cluster.size(); node++) {
             List<Integer> groups = placement.groupsOf(node).stream()

@@ -28,7 +28,7 @@ final class WriteChain {
 
     /** Writes on another thread while an action runs. After a failed write, the next call repeats it. */
     <T> T during(GrapeClient client, Supplier<T> action) {
-        CollectionClient chain = client.on(client.createCollection(COLLECTION, 1, Metric.DOT));
+        CollectionClient chain = client.createCollection(COLLECTION, 1, Metric.DOT);
         CompletableFuture<Boolean> end = new CompletableFuture<>();
         CompletableFuture<Void> writes = CompletableFuture.runAsync(
                 () -> writeUntil(chain, end),

@@ -99,7 +99,8 @@ public final class FailoverBenchmark extends ClusterBenchmark {
     }
 
     private Report measureFailover() throws IOException {
-        CollectionInfo collection = client.createCollection(COLLECTION, DIMENSION, Metric.EUCLIDEAN);
+        CollectionInfo collection =
+                client.createCollection(COLLECTION, DIMENSION, Metric.EUCLIDEAN).info();
         Report report = new Report("Leader failover")
                 .metadata("nodes", NODES + " processes on this machine, policy force, default timeouts")
                 .metadata("groups", client.groupIds().size() + ", idle for " + idleSeconds + " s before each loss")

@@ -163,7 +163,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Creates a collection through the first client. */
     public BenchCollection createCollection(String name, int dimension, Metric metric) {
-        return new BenchCollection(client().on(client().createCollection(name, dimension, metric)));
+        return new BenchCollection(client().createCollection(name, dimension, metric));
     }
 
     /** Creates a collection with the dimension and metric of a dataset. */

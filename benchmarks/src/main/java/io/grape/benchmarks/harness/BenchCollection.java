@@ -38,7 +38,7 @@ public record BenchCollection(CollectionClient api) {
 
     /** Returns a random vector of the collection's dimension. */
     public float[] randomVector(long seed) {
-        return Points.randomVector(seed, api.collection().dimension());
+        return Points.randomVector(seed, api.info().dimension());
     }
 
     /** Upserts one point with a random vector. */

@@ -77,7 +77,7 @@ public final class IngestBenchmark extends ClusterBenchmark {
         double cpuBefore = ProcStat.totalCpuSeconds(self);
         double seconds = importFile(cluster.processes(), file).elapsedNs() / 1e9;
         double cpuSeconds = ProcStat.totalCpuSeconds(self) - cpuBefore;
-        long stored = cluster.client().collection(COLLECTION).points();
+        long stored = cluster.client().collection(COLLECTION).info().points();
         if (stored != points) {
             throw new IOException("import is incomplete: collection has " + stored + " points, expected " + points);
         }

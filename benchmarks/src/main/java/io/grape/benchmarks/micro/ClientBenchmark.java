@@ -74,7 +74,8 @@ public class ClientBenchmark {
                 .syncPolicy("none")
                 .start(directory);
         client = cluster.connect(config -> config.maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT));
-        collection = client.createCollection("points", vector.length, Metric.EUCLIDEAN);
+        collection = client.createCollection("points", vector.length, Metric.EUCLIDEAN)
+                .info();
         callbacks = client.callbacks(BenchCluster.TIMEOUT);
         for (long id : ids) {
             batch.add(id, vector);

@@ -89,7 +89,7 @@ final class QueryWorkload {
     }
 
     private void load(CollectionSchema schema, LongFunction<Point> point) {
-        CollectionClient collection = cluster.client().on(cluster.client().createCollection(name, schema));
+        CollectionClient collection = cluster.client().createCollection(name, schema);
         int batch = BenchCollection.BATCH_POINTS;
         Load.serial(number -> collection.upsert(LongStream.range(number * batch, Math.min(points, (number + 1) * batch))
                         .mapToObj(point)

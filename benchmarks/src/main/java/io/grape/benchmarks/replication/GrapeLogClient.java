@@ -46,7 +46,9 @@ final class GrapeLogClient implements LogClient {
     public void setEntryBytes(int bytes) {
         int dimension = Math.max(1, bytes / Float.BYTES);
         collection = collections.computeIfAbsent(
-                dimension, _ -> client.createCollection("replication-" + dimension, dimension, Metric.DOT));
+                dimension,
+                _ -> client.createCollection("replication-" + dimension, dimension, Metric.DOT)
+                        .info());
         batch = new PointBatch(dimension);
         vector = new float[dimension];
     }

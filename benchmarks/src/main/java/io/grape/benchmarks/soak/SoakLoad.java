@@ -169,7 +169,7 @@ final class SoakLoad implements AutoCloseable {
                 return "visit";
             }
             String name = "visit-" + random.nextInt(3);
-            client.on(client.createCollection(name, DIMENSION, Metric.DOT)).upsert(point(1, random));
+            client.createCollection(name, DIMENSION, Metric.DOT).upsert(point(1, random));
             client.dropCollection(name);
             return "create and drop collection";
         }

@@ -98,13 +98,13 @@ final class GrapeStore implements VectorStore {
             for (Point point : points) {
                 batch.add(point.id().number(), VectorStore.vectorOf(point), Payloads.toBytes(point.payload()));
             }
-            CallbackFuture.send(reply -> callbacks.upsert(collection.collection(), batch, reply))
+            CallbackFuture.send(reply -> callbacks.upsert(collection.info(), batch, reply))
                     .join();
         }
 
         @Override
         public int[] search(float[] query) {
-            CollectionInfo target = collection.collection();
+            CollectionInfo target = collection.info();
             return CallbackFuture.send(
                             reply -> callbacks.search(target, query, Points.K, Consistency.LINEARIZABLE, reply))
                     .join();

@@ -19,7 +19,7 @@ public final class EmbeddedNode {
     public static void main(String[] args) {
         try (EmbeddedGrape node = EmbeddedGrape.start(Path.of(args.length > 0 ? args[0] : "target/example-data"))) {
             GrapeClient grape = node.client();
-            CollectionClient runs = grape.on(grape.createCollection("runs", 2, Metric.EUCLIDEAN));
+            CollectionClient runs = grape.createCollection("runs", 2, Metric.EUCLIDEAN);
             long run = runs.count(Filter.all()).points() + 1;
             runs.upsert(Point.of(run, new float[] {(float) run, 0}));
 

@@ -20,7 +20,7 @@ public final class NativeClient {
     /** Takes the address of a node, by default {@code localhost:9410}. */
     public static void main(String[] args) {
         try (GrapeClient grape = GrapeClient.connect(ClientConfig.of(args.length > 0 ? args[0] : "localhost:9410"))) {
-            CollectionClient films = grape.on(grape.createCollection("example-films", 3, Metric.COSINE));
+            CollectionClient films = grape.createCollection("example-films", 3, Metric.COSINE);
             films.upsert(
                     Point.of(1, new float[] {0.9f, 0.1f, 0f}, Map.of("title", "Alien", "year", 1979)),
                     Point.of(2, new float[] {1f, 0f, 0.1f}, Map.of("title", "Arrival", "year", 2016)),

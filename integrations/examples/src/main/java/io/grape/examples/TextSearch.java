@@ -43,7 +43,7 @@ public final class TextSearch {
         }
 
         try (GrapeClient grape = GrapeClient.connect(ClientConfig.of(args[0]))) {
-            CollectionClient paragraphs = grape.on(grape.createCollection("example-paragraphs", schema));
+            CollectionClient paragraphs = grape.createCollection("example-paragraphs", schema);
             paragraphs.upsert(points);
 
             QueryRequest semantic =

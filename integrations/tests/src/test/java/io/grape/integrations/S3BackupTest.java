@@ -60,7 +60,7 @@ class S3BackupTest {
                             "-X",
                             "PUT",
                             url() + "/backups"));
-            CollectionClient films = client.on(client.createCollection("films", 512, Metric.DOT));
+            CollectionClient films = client.createCollection("films", 512, Metric.DOT);
             films.upsert(IntStream.range(0, 3000)
                     .mapToObj(id -> Point.of(id, Arrays.copyOf(new float[] {id}, 512)))
                     .toList());
@@ -74,7 +74,7 @@ class S3BackupTest {
             assertThat(backup(ExitCode.OK, "verify")).hasLineCount(1);
             client.dropCollection("films");
             backup(ExitCode.OK, "restore", node);
-            assertThat(client.collection("films").points()).isEqualTo(2999);
+            assertThat(client.collection("films").info().points()).isEqualTo(2999);
 
             System.setProperty(SECRET_PROPERTY, "wrong");
             assertThat(backup(ExitCode.FAULT, "list")).contains("403", "AWS_SECRET_ACCESS_KEY");

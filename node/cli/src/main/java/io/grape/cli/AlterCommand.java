@@ -57,7 +57,7 @@ final class AlterCommand extends ClientCommand {
             throw new ParameterException(spec.commandLine(), "Missing a change, such as --index or --default-ef");
         }
         try (GrapeClient client = options.connect()) {
-            CollectionInfo collection = client.collection(name);
+            CollectionInfo collection = client.collection(name).info();
             List<String> vectors = collection.schema().columns().stream()
                     .map(VectorColumn::name)
                     .toList();

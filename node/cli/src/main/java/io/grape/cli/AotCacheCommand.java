@@ -125,8 +125,8 @@ final class AotCacheCommand implements Callable<Integer> {
 
     private static void runWorkload(GrapeClient client, boolean isFirstRun) {
         CollectionInfo collection = isFirstRun
-                ? client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
-                : client.collection("points");
+                ? client.createCollection("points", DIMENSION, Metric.EUCLIDEAN).info()
+                : client.collection("points").info();
         float[] vector = new float[DIMENSION];
         for (int first = 0; isFirstRun && first < POINTS; first += BATCH_SIZE) {
             PointBatch batch = new PointBatch(DIMENSION);

@@ -60,7 +60,7 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = "Collection name") String name,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return show(options, output, client -> client.collection(name));
+        return show(options, output, client -> client.collection(name).info());
     }
 
     @Command(
@@ -73,8 +73,7 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             @Parameters(paramLabel = "NEW", description = "New name: 1 to 255 characters") String newName,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return show(
-                options, output, client -> client.on(client.collection(name)).rename(newName));
+        return show(options, output, client -> client.collection(name).rename(newName));
     }
 
     @Command(

@@ -23,8 +23,8 @@ final class ConsistencyOptions {
         }
         // Describing a collection needs every group, but a read of some keys needs only theirs.
         CollectionInfo collection = shardKeys.keys().isEmpty()
-                ? client.collection(name)
-                : client.on(name).collection();
+                ? client.collection(name).info()
+                : client.on(name).info();
         return shardKeys.select(client.on(collection));
     }
 }

@@ -78,7 +78,8 @@ final class CreateCommand extends ClientCommand {
                     "Missing vectors: give --dimension and --metric, --vector or --schema ('{}' for none)");
         }
         try (GrapeClient client = options.connect()) {
-            CollectionReport.describe(printer(), client.createCollection(name, schema));
+            CollectionReport.describe(
+                    printer(), client.createCollection(name, schema).info());
         }
         return ExitCode.OK;
     }

@@ -142,7 +142,7 @@ final class SearchCommand extends PointsCommand {
         PointFormat format = projection.format();
         try (GrapeClient client = options.connect()) {
             CollectionClient collection = consistency.open(client, name, shardKeys);
-            VectorColumn column = column(collection.collection().schema());
+            VectorColumn column = column(collection.info().schema());
             rules.noEffectIf(column.spec().kind() != VectorSpec.Kind.DENSE, "on sparse and multi-vectors", "--ef");
             Vector vector = queryVector(collection, column.name());
             if (vector == null) {

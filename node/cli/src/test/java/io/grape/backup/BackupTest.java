@@ -127,7 +127,7 @@ class BackupTest {
 
     @Test
     void everyKindOfValueSurvivesInNewBackupsAndInFormat1() {
-        CollectionClient films = client.on(client.createCollection(
+        CollectionClient films = client.createCollection(
                 "films",
                 CollectionSchema.empty()
                         .withVector("dropped", VectorSpec.dense(1, Metric.DOT))
@@ -138,7 +138,7 @@ class BackupTest {
                         .withVector("tokens", VectorSpec.multi(2, Metric.DOT))
                         .withVector("words", VectorSpec.bm25())
                         .withIndex("year", IndexType.INTEGER)
-                        .defaultEf(77)));
+                        .defaultEf(77));
         films.setMetadata(Map.of("owner", "Zoë"));
         client.updateAliases(AliasAction.create("movies", "films"));
         films.upsert(LongStream.range(-1, 9)
@@ -164,7 +164,8 @@ class BackupTest {
             cli(ExitCode.OK, "verify", location, "--json");
             cli(ExitCode.OK, "restore", location, "--json", "-e", endpoint());
             assertThat(contents("movies")).hasSize(11).isEqualTo(expected);
-            assertThat(CatalogCodec.encodeSchema(client.collection("films").schema()))
+            assertThat(CatalogCodec.encodeSchema(
+                            client.collection("films").info().schema()))
                     .isEqualTo(schema);
             assertThat(client.listCollections())
                     .extracting(CollectionInfo::name)
@@ -174,8 +175,8 @@ class BackupTest {
 
     @Test
     void pointsExpireUnderTheirShardKeyAlsoAfterARestore() {
-        CollectionClient sessions = client.on(client.createCollection(
-                "sessions", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY)));
+        CollectionClient sessions = client.createCollection(
+                "sessions", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY));
         sessions.setExpiry("until");
         ShardKey key = ShardKey.of("ann");
         Point point = Point.of(new UUID(1, 2));
@@ -186,7 +187,7 @@ class BackupTest {
         }
         assertRestores(backUp(), "sessions");
 
-        CollectionClient copy = client.on(client.collection("copy"));
+        CollectionClient copy = client.collection("copy");
         List<ChangeFeed> feeds = copy.count(Filter.all()).positions().stream()
                 .map(client::changes)
                 .toList();
@@ -205,8 +206,8 @@ class BackupTest {
 
     @Test
     void shardKeysSurviveUnderAnotherNameAndShardCount(@TempDir Path data) {
-        CollectionClient tenants = client.on(client.createCollection(
-                "tenants", CollectionSchema.of(16, Metric.DOT).sharding(Sharding.BY_KEY)));
+        CollectionClient tenants = client.createCollection(
+                "tenants", CollectionSchema.of(16, Metric.DOT).sharding(Sharding.BY_KEY));
         List<ShardKey> keys = LongStream.range(0, 9).mapToObj(ShardKey::of).toList();
         tenants.createShardKeys(keys);
         tenants.createShardKey(ShardKey.of("empty"));
@@ -337,7 +338,7 @@ class BackupTest {
             assertThat(manifest.points()).isGreaterThanOrEqualTo(1009 + before);
             backups.add(manifest);
         });
-        CollectionClient later = client.on(client.createCollection("later", 16, Metric.DOT));
+        CollectionClient later = client.createCollection("later", 16, Metric.DOT);
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             Runnable write = () -> {
                 for (int step = 0; !isDone.get(); step = acknowledged.incrementAndGet()) {
@@ -658,7 +659,7 @@ class BackupTest {
     void publishingTakesNamesOnlyOnRequestAndOnlyOfTheSameKind() {
         fill("points", 0, 1);
         fill("other", 0, 1);
-        CollectionInfo loaded = fill("loaded", 0, 2).collection();
+        CollectionInfo loaded = fill("loaded", 0, 2).info();
         client.updateAliases(
                 AliasAction.create("inherited", "points"),
                 AliasAction.create("moved", "other"),
@@ -694,9 +695,11 @@ class BackupTest {
         try {
             while (!restores.isDone()) {
                 client.on("current").setExpiry("until");
-                assertThat(client.collection("points").points()).isEqualTo(20);
+                assertThat(client.collection("points").info().points()).isEqualTo(20);
                 assertThat(client.on("current").count().points()).isEqualTo(20);
-                assertThat(client.createCollection("points", 16, Metric.DOT).points())
+                assertThat(client.createCollection("points", 16, Metric.DOT)
+                                .info()
+                                .points())
                         .isEqualTo(20);
             }
         } finally {
@@ -785,10 +788,11 @@ class BackupTest {
     @Test
     void nodesRejectInvalidRowsWithValidChecksums() {
         CollectionInfo target = client.createCollection(
-                "target",
-                CollectionSchema.of(1, Metric.COSINE)
-                        .withVector("sparse", VectorSpec.sparse())
-                        .withVector("multi", VectorSpec.multi(2, Metric.DOT)));
+                        "target",
+                        CollectionSchema.of(1, Metric.COSINE)
+                                .withVector("sparse", VectorSpec.sparse())
+                                .withVector("multi", VectorSpec.multi(2, Metric.DOT)))
+                .info();
         int sparse = target.schema().column("sparse").id();
         int multi = target.schema().column("multi").id();
         EncodedRow damaged = row(0, 1);
@@ -858,7 +862,7 @@ class BackupTest {
     }
 
     private static CollectionClient fill(GrapeClient target, String name, int from, int to) {
-        CollectionClient collection = target.on(target.createCollection(name, 16, Metric.DOT));
+        CollectionClient collection = target.createCollection(name, 16, Metric.DOT);
         collection.upsert(IntStream.range(from, to)
                 .mapToObj(id -> Point.of(id, Arrays.copyOf(new float[] {id, 1}, 16)))
                 .toList());

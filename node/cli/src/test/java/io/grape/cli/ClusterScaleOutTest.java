@@ -69,7 +69,8 @@ class ClusterScaleOutTest {
         }
         GrapeNode first = launch(0);
         try (GrapeClient client = connect(0)) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             write(client, points, 0);
             // The checks count the points of the first group.
             client.shards().pause();

@@ -53,7 +53,8 @@ final class CrashTestCluster implements AutoCloseable {
         this.reproductionHint = reproductionHint;
         this.monitor = new ClusterMonitor(processes, client);
         monitor.awaitLeader(timeout);
-        this.collection = client.createCollection(collection, words.dimension(), Metric.COSINE);
+        this.collection = client.createCollection(collection, words.dimension(), Metric.COSINE)
+                .info();
     }
 
     /**

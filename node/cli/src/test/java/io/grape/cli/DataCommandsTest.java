@@ -349,7 +349,13 @@ class DataCommandsTest {
             }
             batch.add(id, vector);
         }
-        grape.client().bulk().upsert(grape.client().createCollection(name, dimension, Metric.EUCLIDEAN), batch);
+        grape.client()
+                .bulk()
+                .upsert(
+                        grape.client()
+                                .createCollection(name, dimension, Metric.EUCLIDEAN)
+                                .info(),
+                        batch);
     }
 
     private static Path file(String name, String content) throws IOException {

@@ -113,7 +113,7 @@ class FileDamageScenario {
             CollectionSchema schema = CollectionSchema.of(2, Metric.EUCLIDEAN)
                     .withVector("sparse", VectorSpec.sparse())
                     .withIndex("n", IndexType.INTEGER);
-            grape.client().on(grape.client().createCollection("films", schema)).upsert(points(0, 600));
+            grape.client().createCollection("films", schema).upsert(points(0, 600));
         }
         // Trimmed entries stay readable until their segment is reused. A recovery removes them at once.
         Path stopped = templates.resolve("stopped");

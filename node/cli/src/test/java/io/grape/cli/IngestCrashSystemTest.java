@@ -66,7 +66,7 @@ class IngestCrashSystemTest {
                 Process first = ingest(cluster, file);
                 awaitPoints(client, first, count / 5);
                 first.destroyForcibly().waitFor();
-                CollectionInfo stored = client.collection("words");
+                CollectionInfo stored = client.collection("words").info();
                 Map<Long, Long> observedVersions = new HashMap<>(versions(client, stored));
                 assertThat(directory.resolve("state")).exists();
 
@@ -90,7 +90,7 @@ class IngestCrashSystemTest {
                 assertThat(output).contains("\"rows\":" + count + ",\"points\":" + count + ",\"rejected\":0");
                 // If the import ended before the second kill, two nodes may still be starting.
                 monitor.awaitConvergence(TIMEOUT);
-                CollectionInfo collection = client.collection("words");
+                CollectionInfo collection = client.collection("words").info();
                 assertThat(collection.points()).isEqualTo(count);
                 assertThat(client.groupIds()).hasSize(3);
                 Map<Long, Long> finalVersions = versions(client, collection);
@@ -133,7 +133,7 @@ class IngestCrashSystemTest {
 
     private static void awaitPoints(GrapeClient client, Process ingester, int points) {
         Wait.until(points + " points, or the importer to exit", () -> {
-            return !ingester.isAlive() || client.collection("words").points() >= points;
+            return !ingester.isAlive() || client.collection("words").info().points() >= points;
         });
     }
 

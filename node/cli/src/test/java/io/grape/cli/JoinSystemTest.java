@@ -252,7 +252,8 @@ class JoinSystemTest {
     }
 
     private static CollectionInfo load(GrapeClient client) {
-        CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+        CollectionInfo points =
+                client.createCollection("points", 1, Metric.EUCLIDEAN).info();
         write(client, points, 0, POINTS);
         return points;
     }

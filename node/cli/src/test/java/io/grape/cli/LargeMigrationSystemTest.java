@@ -69,7 +69,9 @@ class LargeMigrationSystemTest {
                         () -> client.shards().table().groups().stream()
                                 .skip(1)
                                 .allMatch(group -> group.members().size() == 1));
-                loadAndMove(client, client.createCollection("points", 1, Metric.EUCLIDEAN));
+                loadAndMove(
+                        client,
+                        client.createCollection("points", 1, Metric.EUCLIDEAN).info());
                 cluster.requireRunning();
             }
         }

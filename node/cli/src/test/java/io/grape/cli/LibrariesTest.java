@@ -91,7 +91,7 @@ class LibrariesTest {
                     .run(client);
         }
         // backup.md ends
-        assertThat(client.collection("films-copy").points()).isEqualTo(2);
+        assertThat(client.collection("films-copy").info().points()).isEqualTo(2);
 
         String source = Files.readString(Path.of("src/test/java/io/grape/cli/LibrariesTest.java"));
         for (String page : List.of("ingest.md", "backup.md")) {
@@ -112,7 +112,7 @@ class LibrariesTest {
                         .rejectsFile(directory.resolve("rejects"))
                         .run(fixed, files);
             }
-            assertThat(client.collection(name).points()).isEqualTo(2);
+            assertThat(client.collection(name).info().points()).isEqualTo(2);
         }
     }
 
@@ -162,7 +162,7 @@ class LibrariesTest {
     @Test
     void waitForIndexingEndsWhenTheBacklogStopsShrinking() {
         var stuck = new CollectionInfo(
-                client.createCollection("stuck", 1, Metric.DOT).definition(), 9, 7, 0);
+                client.createCollection("stuck", 1, Metric.DOT).info().definition(), 9, 7, 0);
         StringWriter text = new StringWriter();
         new IndexingWait(() -> stuck, new ProgressLine(new PrintWriter(text), false, 0)).run(Duration.ofMillis(1));
         assertThat(text.toString()).contains("has not fallen below 7 points");

@@ -87,7 +87,7 @@ class MaintenanceRunbookTest {
                 assertThat(runbook.runNext(connect)).contains("archive");
                 runbook.runNext(connect);
                 Wait.until("writes to resume", () -> tryUpsert(client, "recent", written));
-                assertThat(client.collection("recent").points()).isEqualTo(written + 1);
+                assertThat(client.collection("recent").info().points()).isEqualTo(written + 1);
             }
         }
     }
@@ -104,7 +104,9 @@ class MaintenanceRunbookTest {
     private static boolean tryUpsert(GrapeClient client, String collection, long id) {
         try {
             client.bulk()
-                    .upsert(client.collection(collection), new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
+                    .upsert(
+                            client.collection(collection).info(),
+                            new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
             return true;
         } catch (GrapeException ex) {
             assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);

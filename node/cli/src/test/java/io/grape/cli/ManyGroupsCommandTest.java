@@ -27,7 +27,7 @@ class ManyGroupsCommandTest {
                 GrapeClient client = testNode.connect()) {
             client.bulk()
                     .upsert(
-                            client.createCollection("points", 1, Metric.DOT),
+                            client.createCollection("points", 1, Metric.DOT).info(),
                             new PointBatch(1).add(1, new float[] {1}).add(4711, new float[] {2}));
             StringWriter output = new StringWriter();
             PrintWriter out = new PrintWriter(output, true);

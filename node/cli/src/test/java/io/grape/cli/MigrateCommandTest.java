@@ -153,7 +153,7 @@ class MigrateCommandTest {
                 .withIndex("n", IndexType.INTEGER)
                 .withIndex("a.text", IndexType.TEXT)
                 .metadata(Payloads.of(Map.of("owner", "ann")));
-        CollectionClient films = source.on(source.createCollection("old films", schema));
+        CollectionClient films = source.createCollection("old films", schema);
         films.upsert(numbered(100));
         films.upsert(
                 Point.of(0).payload(Payloads.parse("{\"a\":{\"text\":\"é\",\"list\":[1,1.0,null,true,{}]}}")),
@@ -168,7 +168,7 @@ class MigrateCommandTest {
         assertThat(migrate(ExitCode.OK, transport(usesGrpc))).contains("Verified 'empty'", "102 sampled points match");
 
         assertThat(points(target.on("films"))).isEqualTo(before).isEqualTo(points(films));
-        CollectionSchema copied = target.collection("old films").schema();
+        CollectionSchema copied = target.collection("old films").info().schema();
         assertThat(copied.columns()).isEqualTo(schema.columns());
         assertThat(copied.indexes()).isEqualTo(schema.indexes());
         assertThat(copied.metadata()).isEqualTo(schema.metadata());
@@ -177,8 +177,8 @@ class MigrateCommandTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keepsEqualIdsOfDifferentShardKeysAndEmptyKeys(boolean usesGrpc) {
-        CollectionClient tenants = source.on(source.createCollection(
-                "tenants", CollectionSchema.of(2, Metric.COSINE).sharding(Sharding.BY_KEY)));
+        CollectionClient tenants = source.createCollection(
+                "tenants", CollectionSchema.of(2, Metric.COSINE).sharding(Sharding.BY_KEY));
         List<ShardKey> keys = List.of(ShardKey.of(1), ShardKey.of("1"), ShardKey.of("empty"));
         tenants.createShardKeys(keys);
         tenants.withShardKey(keys.get(0)).upsert(numbered(40));
@@ -197,7 +197,7 @@ class MigrateCommandTest {
 
     @Test
     void resumesAfterTheLastCopiedIdAlthoughTheSourceChanged() {
-        CollectionClient large = source.on(source.createCollection("large", 2, Metric.DOT));
+        CollectionClient large = source.createCollection("large", 2, Metric.DOT);
         large.upsert(numbered(6000));
         try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", 0)) {
             copyHalf(remote, "large");
@@ -217,7 +217,7 @@ class MigrateCommandTest {
 
     @Test
     void existingCollectionIsComparedButNotChanged() {
-        source.on(source.createCollection("c", 2, Metric.DOT)).upsert(numbered(4));
+        source.createCollection("c", 2, Metric.DOT).upsert(numbered(4));
         assertThat(migrate(ExitCode.OK, "--json")).contains("\"differences\":[]", "\"runPoints\":4");
         CollectionClient copy = target.on("c");
         copy.delete(0);
@@ -237,21 +237,22 @@ class MigrateCommandTest {
 
     @Test
     void strictModeIsCopiedButDoesNotPreventTheCopy() {
-        CollectionClient strict = source.on(source.createCollection("strict", 2, Metric.DOT));
+        CollectionClient strict = source.createCollection("strict", 2, Metric.DOT);
         strict.upsert(numbered(30));
         strict.alter(SchemaCodec.decodeUpdate(Trees.fromJson("""
                 {"strict_mode_config": {"enabled": true, "max_query_limit": 7, "search_allow_exact": false, "upsert_max_batchsize": 1}}""")));
 
         assertThat(migrate(ExitCode.OK)).contains("both sides have 30 points");
 
-        assertThat(SchemaCodec.encode(target.collection("strict").schema()).toString())
+        assertThat(SchemaCodec.encode(target.collection("strict").info().schema())
+                        .toString())
                 .contains("\"max_query_limit\":7");
     }
 
     @Test
     void pointsThatExpireDuringTheCopyAreNoDifference() {
-        CollectionClient expiring = source.on(source.createCollection(
-                "expiring", CollectionSchema.of(2, Metric.DOT).withExpiry("until")));
+        CollectionClient expiring = source.createCollection(
+                "expiring", CollectionSchema.of(2, Metric.DOT).withExpiry("until"));
         expiring.upsert(numbered(3));
         expiring.upsert(Point.of(8, new float[] {1, 2}, Map.of("until", "2200-01-01")));
         try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", 0)) {
@@ -270,7 +271,7 @@ class MigrateCommandTest {
         CollectionSchema schema = CollectionSchema.of(2, Metric.DOT)
                 .withExpiry("until")
                 .options(StrictMode.enabled(true).toOptions());
-        source.on(source.createCollection("sessions", schema)).upsert(numbered(3));
+        source.createCollection("sessions", schema).upsert(numbered(3));
         try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", 0)) {
             copyHalf(remote, "sessions");
         }
@@ -292,7 +293,7 @@ class MigrateCommandTest {
     void importOfAnExportEnablesExpiryAndStrictModeLast(boolean isInterrupted) throws IOException {
         CollectionSchema schema = CollectionSchema.of(2, Metric.DOT).withExpiry("until");
         String name = "exported-" + isInterrupted;
-        CollectionClient original = source.on(source.createCollection(name, schema));
+        CollectionClient original = source.createCollection(name, schema);
         original.upsert(numbered(30));
         original.setStrictMode(StrictMode.enabled(true).limit(StrictMode.Limit.UPSERT_MAX_BATCHSIZE, 1));
         Path file = state.resolve("export.jsonl");
@@ -318,7 +319,7 @@ class MigrateCommandTest {
 
     @Test
     void sampleFitsTheReadRateLimitOfBothSides() {
-        CollectionClient limited = source.on(source.createCollection("limited", 2, Metric.DOT));
+        CollectionClient limited = source.createCollection("limited", 2, Metric.DOT);
         limited.upsert(numbered(200));
         StrictMode mode = StrictMode.enabled(true).limit(StrictMode.Limit.READ_RATE_LIMIT, 40);
         limited.setStrictMode(mode);
@@ -328,7 +329,7 @@ class MigrateCommandTest {
 
     @Test
     void exhaustedRateLimitIsNotMistakenForAWrongGrpcPort() {
-        CollectionClient busy = source.on(source.createCollection("busy", 2, Metric.DOT));
+        CollectionClient busy = source.createCollection("busy", 2, Metric.DOT);
         busy.setStrictMode(StrictMode.enabled(true).limit(StrictMode.Limit.READ_RATE_LIMIT, 1));
         try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", gateway.grpcPort())) {
             // The first probe takes the only token.

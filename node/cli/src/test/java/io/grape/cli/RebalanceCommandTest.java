@@ -73,7 +73,8 @@ class RebalanceCommandTest {
         try (GrapeNode node = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
             assertThat(node.leaderNodeId()).isZero();
-            CollectionInfo points = client.createCollection("points", 2, Metric.DOT);
+            CollectionInfo points =
+                    client.createCollection("points", 2, Metric.DOT).info();
             assertThat(rebalance("status")).contains("64 shards", "no runs yet");
             assertThat(rebalance("plan")).contains("No shards need to move", "lower bound");
             unbalance(client);
@@ -115,7 +116,7 @@ class RebalanceCommandTest {
             assertThat(finished.isAutomatic()).isTrue();
             assertThat(rebalance("status")).contains("run 1 finished", "6 of 6 shards", "##] 100 %");
             assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
-            assertThat(client.on(client.collection("points")).count().points()).isEqualTo(500);
+            assertThat(client.collection("points").count().points()).isEqualTo(500);
             assertThat(client.shards().run().moves()).isEmpty();
             assertReportsOversizedKey(client);
         }
@@ -123,8 +124,8 @@ class RebalanceCommandTest {
 
     private void assertReportsOversizedKey(GrapeClient client) {
         client.dropCollection("points");
-        CollectionClient tenants = client.on(client.createCollection(
-                "tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY)));
+        CollectionClient tenants = client.createCollection(
+                "tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY));
         tenants.createShardKey(ShardKey.of("acme"));
         tenants.withShardKey(ShardKey.of("acme"))
                 .upsert(IntStream.range(0, 30)

@@ -48,7 +48,8 @@ class RecoverCommandTest {
         try (GrapeNode node = GrapeNode.launch(TestNode.durableConfig(data, port));
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
-            CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 2, Metric.EUCLIDEAN).info();
             for (int id = 0; id < 50; id++) {
                 client.bulk().upsert(points, new PointBatch(2).add(id, new float[] {id, 1}));
             }
@@ -93,7 +94,8 @@ class RecoverCommandTest {
 
         try (GrapeNode node = GrapeNode.launch(threeGroups(data));
                 GrapeClient client = connect(port(node))) {
-            CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 2, Metric.EUCLIDEAN).info();
             client.bulk()
                     .upsert(points, new PointBatch(2).add(1, new float[] {1, 1}).add(2, new float[] {2, 1}));
             assertThat(run("recover", data.toString(), "--data", restored.toString(), "--node", "0"))
@@ -107,7 +109,7 @@ class RecoverCommandTest {
         assertThat(out.toString()).contains("2 points");
         try (GrapeNode node = GrapeNode.launch(threeGroups(restored));
                 GrapeClient client = connect(port(node))) {
-            assertThat(client.collection("points").points()).isEqualTo(2);
+            assertThat(client.collection("points").info().points()).isEqualTo(2);
         }
     }
 
@@ -127,7 +129,7 @@ class RecoverCommandTest {
         try (GrapeNode node = GrapeNode.launch(TestNode.durableConfig(data, port));
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
-            CollectionInfo points = client.collection("points");
+            CollectionInfo points = client.collection("points").info();
             int hitCount = client.on(points)
                     .query(QueryRequest.nearest(0, 1).limit(100))
                     .hits()

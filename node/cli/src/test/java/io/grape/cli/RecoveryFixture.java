@@ -75,14 +75,12 @@ final class RecoveryFixture implements AutoCloseable {
         for (int id = 0; id < count; id++) {
             batch.add(id, new float[] {id});
         }
-        client.bulk().upsert(client.collection(COLLECTION), batch);
+        client.bulk().upsert(client.collection(COLLECTION).info(), batch);
     }
 
     static int countPoints(GrapeClient client) {
         long[] ids = LongStream.range(0, MAX_POINTS).toArray();
-        return client.on(client.collection(COLLECTION))
-                .retrieve(RetrieveRequest.of(ids))
-                .size();
+        return client.collection(COLLECTION).retrieve(RetrieveRequest.of(ids)).size();
     }
 
     String endpoint(int nodeId) {

@@ -158,7 +158,8 @@ class ReplicasSystemTest {
         long[] acknowledged = new long[POINTS];
         AtomicBoolean stop = new AtomicBoolean();
         try (GrapeClient client = connect()) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             Thread writer = new Thread(() -> write(points, acknowledged, stop));
             writer.start();
             try {
@@ -192,7 +193,7 @@ class ReplicasSystemTest {
         }
         restart();
         try (GrapeClient client = connect()) {
-            verifyWrites(client, client.collection("points"), acknowledged);
+            verifyWrites(client, client.collection("points").info(), acknowledged);
         }
     }
 
@@ -214,7 +215,8 @@ class ReplicasSystemTest {
         long[] acknowledged = new long[POINTS];
         AtomicBoolean stop = new AtomicBoolean();
         try (GrapeClient client = connect()) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             Thread writer = new Thread(() -> write(points, acknowledged, stop));
             writer.start();
             try {
@@ -257,7 +259,8 @@ class ReplicasSystemTest {
         }
         long[] acknowledged = new long[POINTS];
         try (GrapeClient client = connect()) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             writeOnce(client, points, acknowledged);
             add(3);
             await(

@@ -143,7 +143,8 @@ class RetiringGroupsSystemTest {
         long[] acknowledged = new long[POINTS];
         AtomicBoolean stop = new AtomicBoolean();
         try (GrapeClient client = connect()) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             Thread writer = new Thread(() -> write(points, acknowledged, stop));
             writer.start();
             try {
@@ -185,7 +186,8 @@ class RetiringGroupsSystemTest {
         long[] acknowledged = new long[POINTS];
         AtomicBoolean stop = new AtomicBoolean();
         try (GrapeClient client = connect()) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             Thread writer = new Thread(() -> write(points, acknowledged, stop));
             writer.start();
             try {

@@ -155,7 +155,9 @@ public final class StartupBenchmark {
             long firstCpuMs = cpuMs(process);
             String threads = busiestThreads(process.pid());
             client.bulk()
-                    .upsert(client.collection("points"), new PointBatch(query.length).add(Long.MAX_VALUE - 7, query));
+                    .upsert(
+                            client.collection("points").info(),
+                            new PointBatch(query.length).add(Long.MAX_VALUE - 7, query));
             long writtenNs = System.nanoTime();
             System.out.printf(
                     "%s: from the start of the JVM: started %d ms, connected %d ms (CPU of the node %d ms), first search %d ms (CPU %d ms,"
@@ -220,7 +222,8 @@ public final class StartupBenchmark {
                         .endpoints(List.of(node.config().endpoint()))
                         .requestTimeout(Duration.ofSeconds(60))
                         .build())) {
-            CollectionInfo collection = client.createCollection("points", dimension, Metric.EUCLIDEAN);
+            CollectionInfo collection = client.createCollection("points", dimension, Metric.EUCLIDEAN)
+                    .info();
             for (int first = 0; first < points; first += BATCH_SIZE) {
                 PointBatch batch = new PointBatch(dimension);
                 for (int id = first; id < first + BATCH_SIZE; id++) {

@@ -51,7 +51,7 @@ class UpgradeRunbookTest {
             nodes.setFeatureVersion(OLD);
             nodes.start(1, 2, 3);
             try (GrapeClient client = nodes.connect(1)) {
-                CollectionClient points = client.on(client.createCollection("points", 2, Metric.DOT));
+                CollectionClient points = client.createCollection("points", 2, Metric.DOT);
                 load = CompletableFuture.runAsync(() -> writeAndRead(points), Thread.ofVirtual()::start);
                 awaitProgress(client);
                 assertThat(runbook.runNext(localize)).contains("complete  1 collection");

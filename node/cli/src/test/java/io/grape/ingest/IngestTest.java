@@ -123,7 +123,7 @@ class IngestTest {
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString())
                 .contains("\"rows\":3000", "\"points\":3000", "\"rejected\":0", "\"batches\":30", "\"duplicates\":0");
-        CollectionInfo all = client.collection("all");
+        CollectionInfo all = client.collection("all").info();
         assertThat(all.points()).isEqualTo(3000);
         assertThat(all.metric()).isEqualTo(Metric.EUCLIDEAN);
         assertThat(client.on(all)
@@ -143,7 +143,7 @@ class IngestTest {
                 .as("%s", err)
                 .isEqualTo(ExitCode.OK);
         assertThat(err.toString()).contains("Indexing finished");
-        CollectionInfo bulk = client.collection("bulk");
+        CollectionInfo bulk = client.collection("bulk").info();
         assertThat(bulk.unindexedVectors()).isZero();
     }
 
@@ -164,7 +164,7 @@ class IngestTest {
                         line -> assertThat(line).contains("NOT_FINITE"),
                         line -> assertThat(line).contains("\"line\":5", "MALFORMED_MESSAGE", "invalid JSON"),
                         line -> assertThat(line).contains("PAYLOAD_TOO_LARGE"));
-        assertThat(client.collection("some").points()).isEqualTo(2);
+        assertThat(client.collection("some").info().points()).isEqualTo(2);
     }
 
     @Test
@@ -176,7 +176,7 @@ class IngestTest {
         assertThat(ingest(file, "again", "--create", "--metric", "cosine", "--first-id", "10"))
                 .isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("COLLECTION_EXISTS", "'again'", "euclidean", "cosine");
-        assertThat(client.collection("again").points()).isEqualTo(3);
+        assertThat(client.collection("again").info().points()).isEqualTo(3);
 
         assertThat(ingest(file, "again", "--create", "--metric", "euclidean")).isEqualTo(ExitCode.OK);
         assertThat(ingest(file, "again", "--create")).isEqualTo(ExitCode.OK);
@@ -284,7 +284,7 @@ class IngestTest {
                     .isZero();
         }
         JsonNode first = expected.get("first");
-        assertThat(client.collection(name).dimension())
+        assertThat(client.collection(name).info().dimension())
                 .isEqualTo(expected.get("dimension").asInt());
         assertThat(points(name)).hasSize(expected.get("points").asInt()).anySatisfy(point -> {
             assertThat(point.vectors()).isEqualTo(PointCodec.decodeVectors(first.get("vector")));
@@ -349,7 +349,8 @@ class IngestTest {
 
     @Test
     void upsertCountsReplacedPointsAcrossParts() {
-        CollectionInfo collection = client.createCollection("counted", 1, Metric.DOT);
+        CollectionInfo collection =
+                client.createCollection("counted", 1, Metric.DOT).info();
         PointBatch batch = new PointBatch(1);
         IntStream.range(0, 3000).forEach(i -> batch.add(i % 700, new float[] {i}));
         assertThat(client.bulk().upsert(collection, batch).replaced()).isEqualTo(2300);
@@ -379,7 +380,7 @@ class IngestTest {
                 .withVector("sparse", VectorSpec.bm25())
                 .withIndex("n", IndexType.INTEGER);
         Random random = new Random(50);
-        client.on(client.createCollection(name, schema))
+        client.createCollection(name, schema)
                 .upsert(IntStream.range(0, 400)
                         .mapToObj(n -> randomPoint(random, n))
                         .toList());
@@ -393,7 +394,7 @@ class IngestTest {
         assertThat(points("copy-" + name))
                 .hasSize(400)
                 .zipSatisfy(points(name), (copy, original) -> assertThat(copy).isEqualTo(original));
-        assertThat(SchemaCodec.encode(client.collection("copy-" + name).schema()))
+        assertThat(SchemaCodec.encode(client.collection("copy-" + name).info().schema()))
                 .isEqualTo(SchemaCodec.encode(schema));
         assertThat(run("export", file.toString(), name, "--where", "n < 10")).isZero();
         assertThat(out.toString()).contains("Exported 9 points");
@@ -430,7 +431,8 @@ class IngestTest {
     void resumeDeduplicatesNamedVectors() throws IOException {
         Path file = Files.writeString(directory.resolve("named.jsonl"), "{\"vector\":{\"a\":[1]}}\n".repeat(50));
         CollectionInfo collection = client.createCollection(
-                "named", CollectionSchema.empty().withVector("a", VectorSpec.dense(1, Metric.DOT)));
+                        "named", CollectionSchema.empty().withVector("a", VectorSpec.dense(1, Metric.DOT)))
+                .info();
         for (int expected : new int[] {50, 49}) {
             try (GrapeClient writer = connectAs(4712, 1)) {
                 newIngest(writer, collection, file, IngestCheckpoint.initial("f", 4712))
@@ -472,7 +474,8 @@ class IngestTest {
     @Test
     void resumeDeduplicatesCommittedWrites() throws IOException {
         Path file = Files.write(directory.resolve("killed.fvecs"), InputFiles.fvecs(rows(1000)));
-        CollectionInfo collection = client.createCollection("killed", 2, Metric.EUCLIDEAN);
+        CollectionInfo collection =
+                client.createCollection("killed", 2, Metric.EUCLIDEAN).info();
         client.bulk().upsert(collection, new PointBatch(2).add(5, new float[2]));
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 4711);
         try (GrapeClient writer = connectAs(4711, 1)) {
@@ -513,7 +516,7 @@ class IngestTest {
         assertThat(ingest(file, "other", "--create")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("--restart");
         assertThat(ingest(file, "other", "--restart")).as("%s", err).isEqualTo(ExitCode.OK);
-        assertThat(client.collection("other").points()).isEqualTo(10);
+        assertThat(client.collection("other").info().points()).isEqualTo(10);
     }
 
     /** Row 50 is corrupt, so the first run fails with 50 rows checkpointed. */
@@ -528,13 +531,14 @@ class IngestTest {
         assertThat(ingest(file, "twin", "--create", "--batch", "10")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("use --restart to start over").doesNotContain("Progress is saved");
         assertThat(ingest(file, "twin", "--batch", "10", "--restart")).isEqualTo(ExitCode.FAULT);
-        assertThat(client.collection("twin").points()).isEqualTo(50);
+        assertThat(client.collection("twin").info().points()).isEqualTo(50);
     }
 
     @Test
     void rejectedRunSavesProgressAndCanResume() throws IOException {
         Path file = Files.write(directory.resolve("gone.fvecs"), InputFiles.fvecs(rows(100)));
-        CollectionInfo dropped = client.createCollection("gone", 2, Metric.EUCLIDEAN);
+        CollectionInfo dropped =
+                client.createCollection("gone", 2, Metric.EUCLIDEAN).info();
         client.dropCollection("gone");
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 99);
         try (GrapeClient writer = connectAs(99, 1)) {
@@ -544,7 +548,8 @@ class IngestTest {
         }
         IngestCheckpoint next = IngestCheckpoint.load(directory.resolve("gone.state"));
         assertThat(next.clientId()).isNotEqualTo(99);
-        CollectionInfo recreated = client.createCollection("gone", 2, Metric.EUCLIDEAN);
+        CollectionInfo recreated =
+                client.createCollection("gone", 2, Metric.EUCLIDEAN).info();
         try (GrapeClient writer = connectAs(next.clientId(), 1)) {
             assertThat(newIngest(writer, recreated, file, next).run().points()).isEqualTo(100);
         }

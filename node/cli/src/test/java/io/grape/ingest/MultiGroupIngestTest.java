@@ -146,11 +146,12 @@ class MultiGroupIngestTest {
     @Tag("extended")
     void resumeDeduplicatesCommittedWritesInAllGroups() throws IOException {
         Path file = file("killed.fvecs");
-        CollectionInfo collection = client.createCollection("killed", 2, Metric.EUCLIDEAN);
+        CollectionInfo collection =
+                client.createCollection("killed", 2, Metric.EUCLIDEAN).info();
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 4711);
         IngestResult first = run(4711, collection, file, initial);
         assertThat(first.points()).isEqualTo(ROWS);
-        assertThat(client.collection("killed").points()).isEqualTo(ROWS);
+        assertThat(client.collection("killed").info().points()).isEqualTo(ROWS);
         client.bulk().upsert(collection, new PointBatch(2).add(990, new float[] {-1, -1}));
 
         // Simulate a crash that left an older checkpoint, still within the deduplication window.
@@ -181,7 +182,8 @@ class MultiGroupIngestTest {
         Inputs inputs = Inputs.inspect(
                 List.of(Files.writeString(directory.resolve("keyed.jsonl"), rows)),
                 new ReadOptions(null, MappingOptions.DEFAULTS.shardKeyColumn("tenant"), null, null, null));
-        CollectionInfo collection = client.createCollection("keyed", inputs.schema(Metric.DOT));
+        CollectionInfo collection =
+                client.createCollection("keyed", inputs.schema(Metric.DOT)).info();
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 4712);
         assertThat(run(4712, collection, inputs, initial).inserted()).isEqualTo(120);
         client.on(collection).withShardKey(ShardKey.of(5)).delete(17);
@@ -215,7 +217,8 @@ class MultiGroupIngestTest {
     @Test
     void resumesAfterShardMigrationWithoutDuplicates() throws IOException {
         Path file = file("moved.fvecs");
-        CollectionInfo collection = client.createCollection("moved", 2, Metric.EUCLIDEAN);
+        CollectionInfo collection =
+                client.createCollection("moved", 2, Metric.EUCLIDEAN).info();
         IngestLanes staleLanes = IngestLanes.of(client.shards().table());
         ShardTable table = client.shards().table();
         int shard = table.shardOf(collection.id(), 0, 3);
@@ -241,7 +244,7 @@ class MultiGroupIngestTest {
         IngestResult resumed = run(next.clientId(), collection, file, next);
         assertThat(resumed.points()).isEqualTo(ROWS);
         assertThat(resumed.duplicates()).isZero();
-        assertThat(client.collection("moved").points()).isEqualTo(ROWS);
+        assertThat(client.collection("moved").info().points()).isEqualTo(ROWS);
         assertThat(writeCounts(client, collection.id()))
                 .hasSize(ROWS)
                 .allSatisfy((id, times) -> assertThat(times).isOne());
@@ -251,7 +254,7 @@ class MultiGroupIngestTest {
     void exportReadsEveryPointOnceFromAllGroups() throws IOException {
         run(
                 50,
-                client.createCollection("exported", 2, Metric.DOT),
+                client.createCollection("exported", 2, Metric.DOT).info(),
                 file("exported.fvecs"),
                 IngestCheckpoint.initial("f", 50));
         Path file = directory.resolve("exported.jsonl");

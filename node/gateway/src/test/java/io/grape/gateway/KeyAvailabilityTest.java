@@ -43,6 +43,7 @@ class KeyAvailabilityTest {
                     () -> hasOneGroupPerNode(early.shards().table()));
             int id = early.createCollection(
                             "tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY))
+                    .info()
                     .id();
             // The gateway runs on node 0, so it has to reach another node.
             ShardKey up = keyOn(1, early.shards().table(), id);

@@ -66,8 +66,8 @@ class ScopedKeyTest {
         cluster = TestCluster.start(directory, 1, true);
         admin = connect(cluster.key(Role.ADMIN));
         tenant = connect(cluster.scopedKey());
-        admin.on(admin.createCollection("theirs", 1, Metric.DOT)).upsert(Point.of(1, new float[] {1}));
-        tenant.on(tenant.createCollection("mine", 1, Metric.DOT)).upsert(Point.of(1, new float[] {1}, Map.of("a", 1)));
+        admin.createCollection("theirs", 1, Metric.DOT).upsert(Point.of(1, new float[] {1}));
+        tenant.createCollection("mine", 1, Metric.DOT).upsert(Point.of(1, new float[] {1}, Map.of("a", 1)));
         admin.updateAliases(AliasAction.create("mine-outward", "theirs"), AliasAction.create("inward", "mine"));
     }
 
@@ -129,7 +129,7 @@ class ScopedKeyTest {
 
     @Test
     void knowingAnIdOrChangingANameGainsNothing() {
-        CollectionInfo theirs = admin.collection("theirs");
+        CollectionInfo theirs = admin.collection("theirs").info();
         List<Runnable> attempts = List.of(
                 () -> tenant.on(theirs)
                         .withConsistency(Consistency.LOCAL)
@@ -149,8 +149,8 @@ class ScopedKeyTest {
                 () -> tenant.createCollection("_restoring-1@mine", 1, Metric.DOT),
                 () -> tenant.createCollection("_restoring-@theirs", 1, Metric.DOT),
                 () -> tenant.bulk().publish(theirs, "mine", List.of(), true),
-                () -> tenant.bulk().publish(tenant.collection("mine"), "theirs", List.of(), true),
-                () -> tenant.bulk().publish(tenant.collection("mine"), "mine", List.of("mine-outward"), true),
+                () -> tenant.bulk().publish(tenant.collection("mine").info(), "theirs", List.of(), true),
+                () -> tenant.bulk().publish(tenant.collection("mine").info(), "mine", List.of("mine-outward"), true),
                 () -> tenant.admin().drain(0),
                 tenant::status);
         assertThat(attempts)
@@ -189,7 +189,8 @@ class ScopedKeyTest {
             tenant.updateAliases(AliasAction.create(alias, "mine-again"));
             assertThat(admin.listCollections()).noneMatch(info -> info.name().startsWith("_"));
         }
-        assertThat(tenant.collection("mine-again").aliases()).containsExactlyInAnyOrder("mine-first", "mine-second");
+        assertThat(tenant.collection("mine-again").info().aliases())
+                .containsExactlyInAnyOrder("mine-first", "mine-second");
         tenant.dropCollection("mine-again");
     }
 
@@ -218,9 +219,9 @@ class ScopedKeyTest {
     @Test
     void changeFeedOmitsOtherCollections() {
         assertThat(changedCollections(admin))
-                .contains(admin.collection("theirs").id());
+                .contains(admin.collection("theirs").info().id());
         assertThat(changedCollections(tenant))
-                .containsOnly(admin.collection("mine").id());
+                .containsOnly(admin.collection("mine").info().id());
     }
 
     private static List<Integer> changedCollections(GrapeClient client) {

@@ -40,7 +40,8 @@ class AeronCountersTest {
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port));
                 Aeron aeron = Aeron.connect(new Aeron.Context()
                         .aeronDirectoryName(node.driverDirectory().toString()))) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.DOT);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.DOT).info();
             long index = client.bulk()
                     .upsert(points, new PointBatch(1).add(1, new float[] {1}))
                     .position()

@@ -97,7 +97,7 @@ class CatalogTest {
     }
 
     private static CollectionInfo filled(String name) {
-        CollectionInfo info = admin.createCollection(name, 1, Metric.MANHATTAN);
+        CollectionInfo info = admin.createCollection(name, 1, Metric.MANHATTAN).info();
         admin.on(info)
                 .upsert(IntStream.range(0, POINTS)
                         .mapToObj(id -> Point.of(id, new float[] {id}, Map.of("in", name, "n", 0)))
@@ -185,7 +185,8 @@ class CatalogTest {
                         .version())
                 .isEqualTo(2);
         assertRejected(ErrorCode.BAD_REQUEST, () -> schema.addVector("v", VectorSpec.sparse()));
-        assertThat(user.createCollection("docs", 1, Metric.MANHATTAN).points()).isEqualTo(POINTS);
+        assertThat(user.createCollection("docs", 1, Metric.MANHATTAN).info().points())
+                .isEqualTo(POINTS);
 
         schema.dropVector("v");
         assertRejected(ErrorCode.UNKNOWN_VECTOR, () -> docs.upsert(Point.of(3).vector("v", 1, 2)));

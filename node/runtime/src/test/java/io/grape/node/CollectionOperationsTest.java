@@ -62,7 +62,8 @@ class CollectionOperationsTest {
     }
 
     private static CollectionInfo createCollection(String name, int count) {
-        CollectionInfo collection = grape.client().createCollection(name, 2, Metric.EUCLIDEAN);
+        CollectionInfo collection =
+                grape.client().createCollection(name, 2, Metric.EUCLIDEAN).info();
         PointBatch batch = new PointBatch(2);
         // Insert out of id order.
         for (int i = 0; i < count; i++) {
@@ -135,7 +136,8 @@ class CollectionOperationsTest {
     @Test
     @Tag("extended")
     void largePagesAndRetrievalsAreComplete() {
-        CollectionInfo collection = grape.client().createCollection("heavy", 2, Metric.DOT);
+        CollectionInfo collection =
+                grape.client().createCollection("heavy", 2, Metric.DOT).info();
         // More than the 16 MiB that the only group returns at a time.
         long[] ids = LongStream.range(0, 18).map(i -> 17 - i).toArray();
         for (int i = 0; i < ids.length; i++) {
@@ -176,7 +178,8 @@ class CollectionOperationsTest {
 
     @Test
     void changeFeedReturnsEachEffectiveWriteOnceInOrder() {
-        CollectionInfo collection = grape.client().createCollection("fed", 2, Metric.EUCLIDEAN);
+        CollectionInfo collection =
+                grape.client().createCollection("fed", 2, Metric.EUCLIDEAN).info();
         WriteResult first = grape.client()
                 .bulk()
                 .upsert(
@@ -268,7 +271,10 @@ class CollectionOperationsTest {
                 defaults.index(),
                 defaults.operation());
         try (EmbeddedGrape multiGroup = EmbeddedGrape.start(config)) {
-            CollectionInfo collection = multiGroup.client().createCollection("spread", 2, Metric.EUCLIDEAN);
+            CollectionInfo collection = multiGroup
+                    .client()
+                    .createCollection("spread", 2, Metric.EUCLIDEAN)
+                    .info();
             PointBatch batch = new PointBatch(2);
             for (int i = 0; i < 90; i++) {
                 batch.add(i, new float[] {i, 1});

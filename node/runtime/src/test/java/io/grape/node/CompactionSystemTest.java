@@ -49,7 +49,8 @@ class CompactionSystemTest {
         int round = 0;
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
-            CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 2, Metric.EUCLIDEAN).info();
             for (; round < ROUNDS; round++) {
                 write(client, points, round);
             }
@@ -69,7 +70,7 @@ class CompactionSystemTest {
         try (GrapeNode restarted = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
             assertThat(restarted.config().nodeId()).isZero();
-            CollectionInfo points = client.collection("points");
+            CollectionInfo points = client.collection("points").info();
             assertPoints(client, points, round);
             write(client, points, round + 1);
             assertPoints(client, points, round + 1);
@@ -82,7 +83,8 @@ class CompactionSystemTest {
                 .withGroups(GroupSettings.defaults().withInitialGroups(1));
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
-            CollectionInfo info = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            CollectionInfo info =
+                    client.createCollection("points", 2, Metric.EUCLIDEAN).info();
             CollectionClient points = client.on(info);
             write(client, info, 0);
             PointBatch others = new PointBatch(2);
@@ -104,7 +106,7 @@ class CompactionSystemTest {
         }
         try (GrapeNode _ = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
-            assertPoints(client, client.collection("points"), 1);
+            assertPoints(client, client.collection("points").info(), 1);
         }
     }
 

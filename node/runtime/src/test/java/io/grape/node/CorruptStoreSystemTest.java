@@ -49,7 +49,8 @@ class CorruptStoreSystemTest {
     void nodeWithCorruptFilesRecoversFromPeers() throws IOException {
         nodes.startAll();
         try (GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
+                    .info();
             write(client, points, 0, POINTS);
             int victim = 2;
             // Wait for a checkpoint: with a complete log, the node would recover by replay instead of from its peers.

@@ -138,9 +138,9 @@ class DamagedPointSystemTest {
         Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
         client.dropCollection("other");
         client.on("PAYLOAD").upsert(point(DAMAGED));
-        client.bulk().upsert(client.collection("DENSE"), new PointBatch(2).add(DAMAGED, new float[2]));
+        client.bulk().upsert(client.collection("DENSE").info(), new PointBatch(2).add(DAMAGED, new float[2]));
         client.on("NAMED").update(Update.delete(Selector.ids(DAMAGED)));
-        client.on(client.collection("SPARSE")).delete(DAMAGED);
+        client.collection("SPARSE").delete(DAMAGED);
         client.on("MULTI").update(Update.delete(Selector.where(Filter.hasId(DAMAGED))));
         assertClearedBy(Value.PAYLOAD, points -> points.update(Update.clearPayload(Selector.ids(DAMAGED))));
         assertClearedBy(
@@ -158,8 +158,8 @@ class DamagedPointSystemTest {
     private void assertContained(CollectionClient points, Value value) {
         assertDamaged(() -> points.update(Update.increment(Selector.where(Filter.all()), "views", 1)));
         assertDamaged(() -> read(points, Filter.all()));
-        assertDamaged(() -> client.on(points.collection())
-                .retrieve(RetrieveRequest.of(DAMAGED).withVectors(VectorSelector.ALL)));
+        assertDamaged(() ->
+                client.on(points.info()).retrieve(RetrieveRequest.of(DAMAGED).withVectors(VectorSelector.ALL)));
         if (value == Value.PAYLOAD) {
             points.createIndex("title", IndexType.KEYWORD);
             assertThat(points.indexedPoints("title")).isEqualTo(1);
@@ -190,7 +190,7 @@ class DamagedPointSystemTest {
 
     @Test
     void committedEntryThatMeetsDamageStopsItsGroupAndIsNeverSkipped() throws IOException {
-        CollectionClient points = client.on(client.createCollection("points", 2, Metric.DOT));
+        CollectionClient points = client.createCollection("points", 2, Metric.DOT);
         points.upsert(Point.of(DAMAGED, new float[2], Map.of("title", "title" + DAMAGED)));
         awaitCheckpoint();
         Path file = flip(points, Value.PAYLOAD);
@@ -263,7 +263,7 @@ class DamagedPointSystemTest {
     }
 
     private CollectionClient create(String name) {
-        CollectionClient points = client.on(client.createCollection(name, SCHEMA));
+        CollectionClient points = client.createCollection(name, SCHEMA);
         points.upsert(point(DAMAGED), point(INTACT));
         // Gives a compaction something to do.
         points.upsert(point(INTACT));
@@ -296,7 +296,7 @@ class DamagedPointSystemTest {
 
     private Path flip(CollectionClient points, Value value) throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve(
-                "n0/collections/" + GROUP + "/" + points.collection().id()))) {
+                "n0/collections/" + GROUP + "/" + points.info().id()))) {
             for (Path file :
                     files.filter(path -> path.toString().endsWith("-0")).toList()) {
                 if (flip(file, value.storedBytes())) {

@@ -35,7 +35,7 @@ class DefaultGroupsSystemTest {
         try (TestNodes nodes = start(3);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             assertThat(client.groupIds()).containsExactly(1);
-            CollectionClient points = client.on(client.createCollection("points", 1, Metric.EUCLIDEAN));
+            CollectionClient points = client.createCollection("points", 1, Metric.EUCLIDEAN);
             WriteResult write = points.atomic()
                     .upsert(IntStream.range(0, 20)
                             .mapToObj(id -> Point.of(id, new float[] {id}))

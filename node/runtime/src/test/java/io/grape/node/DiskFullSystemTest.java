@@ -72,7 +72,9 @@ class DiskFullSystemTest {
     void rejectsUpsertsWhileSpaceRemainsToRestartAndDropCollection() {
         long written = 0;
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
-            CollectionInfo points = grape.client().createCollection("points", DIMENSION, Metric.DOT);
+            CollectionInfo points = grape.client()
+                    .createCollection("points", DIMENSION, Metric.DOT)
+                    .info();
             while (tryUpsert(grape.client(), points, written)) {
                 written++;
             }
@@ -81,12 +83,13 @@ class DiskFullSystemTest {
 
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             GrapeClient client = grape.client();
-            CollectionInfo points = client.collection("points");
+            CollectionInfo points = client.collection("points").info();
             long[] ids = {0, written - 1, written};
             assertThat(client.on(points).retrieve(RetrieveRequest.of(ids))).hasSize(2);
             assertThat(client.on(points).delete(0).changed()).isOne();
 
-            CollectionInfo next = client.createCollection("next", DIMENSION, Metric.DOT);
+            CollectionInfo next =
+                    client.createCollection("next", DIMENSION, Metric.DOT).info();
             // A restart may have freed some space.
             assertThat(LongStream.range(0, written).allMatch(id -> tryUpsert(client, next, id)))
                     .isFalse();
@@ -103,7 +106,8 @@ class DiskFullSystemTest {
         var settings = Map.of("GRAPE_THREADING", "shared", "GRAPE_JOURNAL_MIN_FREE_MIB", "48");
         try (EmbeddedGrape grape = EmbeddedGrape.start(NodeConfigFile.single(disk.data(), config.port(), settings))) {
             GrapeClient client = grape.client();
-            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.DOT);
+            CollectionInfo points =
+                    client.createCollection("points", DIMENSION, Metric.DOT).info();
             Update setPayload = Update.setPayload(Selector.ids(1), Map.of("a", 1));
             assertThat(tryUpsert(client, points, 1)).isTrue();
 
@@ -128,7 +132,8 @@ class DiskFullSystemTest {
     void volumeWithoutInodesRejectsWritesAndNewCollections() {
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             GrapeClient client = grape.client();
-            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.DOT);
+            CollectionInfo points =
+                    client.createCollection("points", DIMENSION, Metric.DOT).info();
 
             disk.limitInodes(200);
             Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
@@ -140,7 +145,11 @@ class DiskFullSystemTest {
 
             disk.limitInodes(10_000);
             Wait.until("green", () -> client.admin().status().health() == ClusterHealth.GREEN);
-            assertThat(tryUpsert(client, client.createCollection("next", DIMENSION, Metric.DOT), 1))
+            assertThat(tryUpsert(
+                            client,
+                            client.createCollection("next", DIMENSION, Metric.DOT)
+                                    .info(),
+                            1))
                     .isTrue();
         }
     }
@@ -148,7 +157,9 @@ class DiskFullSystemTest {
     @Test
     void startupFailsOnFullDiskAndSucceedsOnceSpaceIsFreed() throws IOException {
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
-            CollectionInfo points = grape.client().createCollection("points", DIMENSION, Metric.DOT);
+            CollectionInfo points = grape.client()
+                    .createCollection("points", DIMENSION, Metric.DOT)
+                    .info();
             assertThat(tryUpsert(grape.client(), points, 7)).isTrue();
         }
         disk.fill();
@@ -159,11 +170,7 @@ class DiskFullSystemTest {
 
         disk.freeSpace();
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
-            assertThat(grape.client()
-                            .on(grape.client().collection("points"))
-                            .delete(7)
-                            .changed())
-                    .isOne();
+            assertThat(grape.client().collection("points").delete(7).changed()).isOne();
         }
     }
 
@@ -171,7 +178,8 @@ class DiskFullSystemTest {
     void compactionOnFullDiskFailsClearlyAndSucceedsOnceSpaceIsFreed() throws IOException {
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             GrapeClient client = grape.client();
-            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.DOT);
+            CollectionInfo points =
+                    client.createCollection("points", DIMENSION, Metric.DOT).info();
             assertThat(LongStream.range(0, 10).allMatch(id -> tryUpsert(client, points, id)))
                     .isTrue();
 
@@ -192,7 +200,7 @@ class DiskFullSystemTest {
             Wait.until("writes to resume", () -> tryUpsert(client, points, 10));
             CompactionResult result = client.on(points).compact();
             assertThat(result.bytesAfter()).isLessThan(result.bytesBefore());
-            assertThat(client.collection("points").points()).isEqualTo(11 - deleted);
+            assertThat(client.collection("points").info().points()).isEqualTo(11 - deleted);
         }
     }
 

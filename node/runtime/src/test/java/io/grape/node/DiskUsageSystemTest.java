@@ -48,7 +48,8 @@ class DiskUsageSystemTest {
         try (TestNodes nodes = new TestNodes(directory, CheckpointSettings.defaults())) {
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
-                CollectionInfo points = client.createCollection("points", INDEXED);
+                CollectionInfo points =
+                        client.createCollection("points", INDEXED).info();
                 insert(client, points, 1_000);
                 client.on(points).delete(LongStream.range(10, 1_000).toArray());
 
@@ -74,7 +75,7 @@ class DiskUsageSystemTest {
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             GrapeClient client = grape.client();
             for (String name : new String[] {"first", "second"}) {
-                CollectionInfo points = client.createCollection(name, PLAIN);
+                CollectionInfo points = client.createCollection(name, PLAIN).info();
                 insert(client, points, 12);
                 client.on(points).delete(10, 11);
             }
@@ -87,7 +88,8 @@ class DiskUsageSystemTest {
             assertThat(directory.resolve("collections/1").toFile().list()).containsExactlyInAnyOrder("1~14", "2~14");
         }
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
-            assertHasTenPoints(grape.client(), grape.client().collection("second"));
+            assertHasTenPoints(
+                    grape.client(), grape.client().collection("second").info());
         }
     }
 
@@ -101,7 +103,8 @@ class DiskUsageSystemTest {
                 "1",
                 "GRAPE_THREADING",
                 "shared")))) {
-            CollectionInfo points = grape.client().createCollection("points", INDEXED);
+            CollectionInfo points =
+                    grape.client().createCollection("points", INDEXED).info();
             insert(grape.client(), points, 16_000);
             assertThat(bytes(directory)).isGreaterThan(96L << 20);
 
@@ -119,7 +122,12 @@ class DiskUsageSystemTest {
         NodeConfig config = config(Map.of("GRAPE_CLUSTER_GROUPS", "4"));
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             for (int i = 0; i < 1_000; i++) {
-                insert(grape.client(), grape.client().createCollection("c" + i, i % 10 == 0 ? INDEXED : PLAIN), 10);
+                insert(
+                        grape.client(),
+                        grape.client()
+                                .createCollection("c" + i, i % 10 == 0 ? INDEXED : PLAIN)
+                                .info(),
+                        10);
             }
             assertHoldsThousandCollections(grape.client());
         }

@@ -31,7 +31,7 @@ final class EmbeddedExample {
             CollectionSchema schema = CollectionSchema.of(2, Metric.COSINE)
                     .withVector("words", VectorSpec.bm25())
                     .withIndex("year", IndexType.INTEGER);
-            CollectionClient films = grape.client().on(grape.client().createCollection("films", schema));
+            CollectionClient films = grape.client().createCollection("films", schema);
             films.upsert(
                     Point.of(7, new float[] {1, 0}, Map.of("year", 1979)).vector("words", Vector.text("space horror")),
                     Point.of(8, new float[] {0, 1}, Map.of("year", 2016)).vector("words", Vector.text("space")));

@@ -45,7 +45,7 @@ class EmbeddedGrapeTest {
     void documentedExampleRunsAndDataSurvivesRestart() throws IOException {
         assertThat(EmbeddedExample.run(directory)).isEqualTo(7);
         try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
-            assertThat(grape.client().collection("films").points()).isEqualTo(2);
+            assertThat(grape.client().collection("films").info().points()).isEqualTo(2);
         }
         String source =
                 Files.readString(Path.of("../..", "node/runtime/src/test/java/io/grape/node/EmbeddedExample.java"));
@@ -96,7 +96,8 @@ class EmbeddedGrapeTest {
                         OperationSettings.embedded())));
             }
             GrapeClient first = replicas.getFirst().client();
-            CollectionInfo points = first.createCollection("points", 1, Metric.DOT);
+            CollectionInfo points =
+                    first.createCollection("points", 1, Metric.DOT).info();
             var written = first.bulk().upsert(points, new PointBatch(1).add(1, new float[] {5}));
             for (EmbeddedGrape replica : replicas) {
                 assertThat(replica.client()
@@ -108,7 +109,7 @@ class EmbeddedGrapeTest {
             }
             try (GrapeClient remoteClient =
                     GrapeClient.connect(ClientConfig.of(members.get(2).endpoint()))) {
-                assertThat(remoteClient.collection("points").points()).isOne();
+                assertThat(remoteClient.collection("points").info().points()).isOne();
             }
         } finally {
             CloseHelper.closeAll(replicas);

@@ -35,7 +35,7 @@ class ExpirySystemTest {
                 directory, CheckpointSettings.defaults(), 3, new GroupSettings(16, 2), OperationSettings.embedded())) {
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
-                CollectionClient points = client.on(client.createCollection("points", 1, Metric.DOT));
+                CollectionClient points = client.createCollection("points", 1, Metric.DOT);
                 points.upsert(expiring(0, 200, FUTURE));
                 points.upsert(expiring(200, 10_000, PAST));
                 points.setExpiry("until");

@@ -19,7 +19,7 @@ final class FiveMinuteExample {
     static void run(String endpoint) {
         // README begins
         try (GrapeClient client = GrapeClient.connect(ClientConfig.of(endpoint))) {
-            CollectionClient films = client.on(client.createCollection("films", 3, Metric.COSINE));
+            CollectionClient films = client.createCollection("films", 3, Metric.COSINE);
 
             // Returns when a majority has the points on disk.
             films.upsert(

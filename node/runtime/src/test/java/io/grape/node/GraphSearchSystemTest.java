@@ -55,7 +55,8 @@ class GraphSearchSystemTest {
     @Test
     void graphSearchHonorsOptionsAndSurvivesRestart() throws Exception {
         try (GrapeClient client = start()) {
-            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
+                    .info();
             for (int first = 0; first < POINTS; first += BATCH) {
                 PointBatch batch = new PointBatch(DIMENSION);
                 for (int id = first; id < first + BATCH; id++) {
@@ -73,7 +74,7 @@ class GraphSearchSystemTest {
         assertThat(Files.exists(storeDirectory().resolve("graph.manifest"))).isTrue();
 
         try (GrapeClient client = start()) {
-            CollectionInfo points = client.collection("points");
+            CollectionInfo points = client.collection("points").info();
             QueryResult first =
                     client.on(points).query(QueryRequest.nearest(vector(7)).limit(K));
             assertThat(first.exact()).isFalse();
@@ -93,7 +94,7 @@ class GraphSearchSystemTest {
     @Test
     void eachOfSeveralGroupsLowersOnlyTheServersDefaultEf() {
         try (GrapeClient client = start(2)) {
-            CollectionClient points = client.on(client.createCollection("points", DIMENSION, Metric.EUCLIDEAN));
+            CollectionClient points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             points.upsert(IntStream.range(0, POINTS)
                     .mapToObj(id -> Point.of(id, vector(id)))
                     .toList());
@@ -115,7 +116,7 @@ class GraphSearchSystemTest {
             nodes.setIndex(new IndexSettings(false, 500, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
             nodes.startAll();
             try (GrapeClient client = nodes.connect(Duration.ofSeconds(90))) {
-                CollectionClient points = client.on(client.createCollection("points", DIMENSION, Metric.EUCLIDEAN));
+                CollectionClient points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
                 points.upsert(List.of(Point.of(0, vector(0))));
                 int follower = TestNodes.awaitStableLeader(client, 1) == 3 ? 2 : 3;
                 nodes.stop(follower);

@@ -90,7 +90,7 @@ class HealthSystemTest {
                     new NodeEnvironment(new EntryLoss(), new PlatformFiles(), () -> readClock(nodeId)));
         }
         client = nodes.connect(Duration.ofMinutes(1));
-        points = client.createCollection("points", 256, Metric.DOT);
+        points = client.createCollection("points", 256, Metric.DOT).info();
     }
 
     @AfterAll

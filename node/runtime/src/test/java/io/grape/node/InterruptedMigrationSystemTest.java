@@ -44,7 +44,8 @@ class InterruptedMigrationSystemTest {
                 directory, new CheckpointSettings(16, 1024, 1, 0, 256), 3, new GroupSettings(8, 2), throttled)) {
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
-                CollectionInfo points = client.createCollection("points", 1, Metric.DOT);
+                CollectionInfo points =
+                        client.createCollection("points", 1, Metric.DOT).info();
                 ShardTable table = client.shards().table();
                 int destination = 3 - table.groupOf(0);
                 long[] ids = firstShardIds(table, points, 0, POINTS);

@@ -136,7 +136,8 @@ class JoiningNodeSystemTest {
         launch(0);
         long[] ids = LongStream.range(0, 100).toArray();
         try (GrapeClient client = connect(0)) {
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             PointBatch batch = new PointBatch(1);
             for (long id : ids) {
                 batch.add(id, new float[] {id});
@@ -157,7 +158,7 @@ class JoiningNodeSystemTest {
         StatusPages pages = running.get(0).statusPages();
         Wait.until("node 0 to be ready", () -> pages.get("/readyz", "").status() == 200);
         try (GrapeClient client = connect(0, 1, 2)) {
-            CollectionInfo points = client.collection("points");
+            CollectionInfo points = client.collection("points").info();
             running.remove(1).close();
             assertThat(client.on(points).retrieve(RetrieveRequest.of(ids)))
                     .as("with node 1 stopped, the quorum depends on node 0")

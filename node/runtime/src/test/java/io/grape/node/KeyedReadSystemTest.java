@@ -104,10 +104,10 @@ class KeyedReadSystemTest {
                 base.operation());
         node = EmbeddedGrape.start(config, builder -> builder.requestTimeout(Duration.ofSeconds(60)));
         client = node.client();
-        all = client.on(client.createCollection("keyed", SCHEMA.sharding(Sharding.BY_KEY)));
+        all = client.createCollection("keyed", SCHEMA.sharding(Sharding.BY_KEY));
         all.createShardKeys(KEYS);
         KEYS.forEach(key -> all.withShardKey(key).upsert(pointsOf(key)));
-        reference = client.on(client.createCollection("reference", SCHEMA));
+        reference = client.createCollection("reference", SCHEMA);
         reference.upsert(pointsOf(KEY));
     }
 
@@ -154,7 +154,7 @@ class KeyedReadSystemTest {
     private static int shardOf(ShardKey key) {
         return client.shards()
                 .table()
-                .shardOf(all.collection().id(), new StoredIds(key).keyRecord().high(), 0);
+                .shardOf(all.info().id(), new StoredIds(key).keyRecord().high(), 0);
     }
 
     @Test
@@ -297,7 +297,7 @@ class KeyedReadSystemTest {
 
     @Test
     void otherCollectionMayLackSomeKeysOfTheQuery() {
-        CollectionClient partial = client.on(client.createCollection("partial", SCHEMA.sharding(Sharding.BY_KEY)));
+        CollectionClient partial = client.createCollection("partial", SCHEMA.sharding(Sharding.BY_KEY));
         partial.createShardKey(KEY);
         partial.withShardKey(KEY).upsert(pointsOf(KEY));
         QueryRequest byId = QueryRequest.nearest(IDS.get(7)).lookupFrom(new LookupFrom("partial", null));
@@ -370,7 +370,7 @@ class KeyedReadSystemTest {
 
     @Test
     void compactReadsOfAClientThatKnowsNoKeysAreRejected() {
-        CollectionInfo keyed = all.collection();
+        CollectionInfo keyed = all.info();
         CollectionClient unaware = client.on(
                 new CollectionInfo(new CollectionDefinition(keyed.id(), keyed.name(), List.of(), SCHEMA, 0), 0, 0, 0));
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> unaware.query(DENSE));
@@ -399,7 +399,7 @@ class KeyedReadSystemTest {
 
     @Test
     void keysAreListedInSeveralPages() {
-        CollectionClient many = client.on(client.createCollection("many", SCHEMA.sharding(Sharding.BY_KEY)));
+        CollectionClient many = client.createCollection("many", SCHEMA.sharding(Sharding.BY_KEY));
         List<ShardKey> keys = IntStream.range(0, 14_000).mapToObj(ShardKey::of).toList();
         many.createShardKeys(keys);
         assertThat(many.shardKeys()).isEqualTo(keys);

@@ -113,7 +113,7 @@ class KeyedWritesSystemTest {
         tenants.createShardKey(KEYS.getFirst());
         assertThat(tenants.createShardKeys(KEYS)).isEqualTo(KEYS.size() - 1);
         assertThatThrownBy(() -> tenants.delete(1)).hasMessageContaining("Shard key not specified");
-        assertThatThrownBy(() -> client.bulk().upsert(tenants.collection(), new PointBatch(1).add(1, new float[] {1})))
+        assertThatThrownBy(() -> client.bulk().upsert(tenants.info(), new PointBatch(1).add(1, new float[] {1})))
                 .hasMessageContaining("Shard key not specified");
         first = keyIn(client, 1);
         second = keyIn(client, 2);
@@ -132,7 +132,7 @@ class KeyedWritesSystemTest {
                 .putPayload(Payloads.toBytes(Payloads.of(Map.of("n", 1))))
                 .putOpaque(Column.KEYED_ID, new KeyedId(first, PointId.of(5)).toBytes())
                 .encode(rows, length);
-        client.bulk().rows(tenants.collection()).write(EncodedRow.split(ByteBuffer.wrap(rows.byteArray(), 0, length)));
+        client.bulk().rows(tenants.info()).write(EncodedRow.split(ByteBuffer.wrap(rows.byteArray(), 0, length)));
 
         Change restored = client.changes(start).poll(Duration.ofSeconds(10)).getFirst();
         assertThat(restored.points())
@@ -152,10 +152,7 @@ class KeyedWritesSystemTest {
     private int shardOf(GrapeClient client, ShardKey key) {
         return client.shards()
                 .table()
-                .shardOf(
-                        tenants.collection().id(),
-                        new StoredIds(key).keyRecord().high(),
-                        0);
+                .shardOf(tenants.info().id(), new StoredIds(key).keyRecord().high(), 0);
     }
 
     private void assertCounters(int ofFirst, int ofSecond) {

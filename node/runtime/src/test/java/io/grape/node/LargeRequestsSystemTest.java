@@ -92,7 +92,8 @@ class LargeRequestsSystemTest {
     }
 
     private static void writeAndRead(GrapeClient client, int points) {
-        CollectionInfo wide = client.createCollection("wide", DIMENSION, Metric.EUCLIDEAN);
+        CollectionInfo wide =
+                client.createCollection("wide", DIMENSION, Metric.EUCLIDEAN).info();
         PointBatch batch = new PointBatch(DIMENSION);
         LongFunction<byte[]> payloads = id -> payload(id, id == 7 ? 1 << 20 : 100);
         LongStream.range(0, points).forEach(id -> batch.add(id, vector(id), payloads.apply(id)));
@@ -128,7 +129,7 @@ class LargeRequestsSystemTest {
 
     @Test
     void largestEntryReachesRestartedReplicaAndChangeFeed() {
-        CollectionInfo large = client.createCollection("large", 1, Metric.DOT);
+        CollectionInfo large = client.createCollection("large", 1, Metric.DOT).info();
         byte[] payload = payload(1, (4 << 20) - 16);
         PointBatch batch = new PointBatch(1).add(1, new float[] {1}, payload).add(2, new float[] {2}, payload);
         Position position;
@@ -168,7 +169,8 @@ class LargeRequestsSystemTest {
 
     @Test
     void longBatchesKeepTheirOrder() {
-        CollectionInfo line = client.createCollection("line", 1, Metric.EUCLIDEAN);
+        CollectionInfo line =
+                client.createCollection("line", 1, Metric.EUCLIDEAN).info();
         PointBatch batch = new PointBatch(1);
         // More points than one message can list.
         IntStream.range(-63_000, 3000).forEach(i -> batch.add(Math.floorMod(i, 1000), new float[] {i}));
@@ -197,7 +199,7 @@ class LargeRequestsSystemTest {
     @Test
     void pointWithMillionFloatsAndLargePayloadIsOneWrite() {
         CollectionSchema schema = CollectionSchema.empty().withVector("tokens", VectorSpec.multi(1024, Metric.DOT));
-        CollectionClient documents = client.on(client.createCollection("documents", schema));
+        CollectionClient documents = client.createCollection("documents", schema);
         Point point = Point.of(1)
                 .vector("tokens", Vector.multi(new float[1024][1024]))
                 .payload(Map.of("text", "x".repeat(3 << 20)));
@@ -213,7 +215,7 @@ class LargeRequestsSystemTest {
     /** Bypasses the client's validation and splitting. The error shows that a query worker saw the whole request. */
     @Test
     void requestOfNearlyMaximumSizeReachesItsHandler() {
-        CollectionInfo narrow = client.createCollection("narrow", 1, Metric.DOT);
+        CollectionInfo narrow = client.createCollection("narrow", 1, Metric.DOT).info();
         int dimension = MessageLimits.MAX_REQUEST_BYTES / Float.BYTES - 100;
         long timeoutNs = TimeUnit.SECONDS.toNanos(60);
         var config = new SessionConfig(

@@ -33,7 +33,7 @@ class ManyCheckpointsTest {
         long directMibBefore;
         try (GrapeNode _ = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
-            points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            points = client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             PointBatch batch = new PointBatch(1);
             for (int id = 0; id < POINTS; id++) {
                 batch.add(id, new float[] {id});

@@ -94,8 +94,7 @@ class MessageFamiliesTest {
         Object observe(String name, Function<CollectionClient, ?> call) {
             CollectionClient collection = client.on(name);
             try {
-                return comparable(
-                        call.apply(collection), collection.collection().id());
+                return comparable(call.apply(collection), collection.info().id());
             } catch (CompletionException failure) {
                 return comparable(failure.getCause(), 0);
             } catch (GrapeException failure) {
@@ -145,7 +144,7 @@ class MessageFamiliesTest {
         }
 
         List<Change.Batch> changes(String name) {
-            int id = client.collection(name).id();
+            int id = client.collection(name).info().id();
             ChangeFeed feed = client.changes(new Position(1, 1));
             return Stream.generate(() -> feed.poll(Duration.ZERO))
                     .takeWhile(page -> !page.isEmpty())
@@ -238,7 +237,7 @@ class MessageFamiliesTest {
                 .withVector("b", VectorSpec.dense(2, Metric.COSINE))
                 .sharding(Sharding.BY_KEY);
         List<ShardKey> keys = List.of(ShardKey.of(""), ShardKey.of(1), ShardKey.of("1"), ShardKey.of("k".repeat(1024)));
-        administer(admin -> keys.forEach(admin.on(admin.createCollection("keyed", schema))::createShardKey));
+        administer(admin -> keys.forEach(admin.createCollection("keyed", schema)::createShardKey));
         for (int round = 0; round < 40; round++) {
             ShardKey key = round % 10 == 9 ? ShardKey.of("unknown") : keys.get(random.nextInt(keys.size()));
             String name = pick("é", "b");
@@ -338,13 +337,13 @@ class MessageFamiliesTest {
     @Test
     void everyCallFollowsAnAliasSwitch() {
         List<String> targets = List.of("blue", "green");
-        targets.forEach(name -> administer(admin -> admin.on(admin.createCollection(name, 2, Metric.DOT))
+        targets.forEach(name -> administer(admin -> admin.createCollection(name, 2, Metric.DOT)
                 .upsert(Point.of(2, new float[2], Map.of("in", name)), Point.of(3, new float[2]))));
         for (Function<CollectionClient, ?> call : calls()) {
             for (String target : targets) {
                 administer(admin -> admin.updateAliases(AliasAction.create("current", target)));
                 same("current", call);
-                assertThat(plain.client.on("current").collection().name()).isEqualTo(target);
+                assertThat(plain.client.on("current").info().name()).isEqualTo(target);
                 targets.forEach(MessageFamiliesTest::assertSamePoints);
             }
         }

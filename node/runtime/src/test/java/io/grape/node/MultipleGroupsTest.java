@@ -85,7 +85,8 @@ class MultipleGroupsTest {
         try (GrapeNode node = launch(3);
                 GrapeClient client = connect()) {
             assertThat(client.groupIds()).containsExactly(1, 2, 3);
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             assertThat(node.leaderNodeId()).isZero();
             WriteResult written = client.bulk().upsert(points, batch(0, POINTS));
             assertThat(written.changed()).isEqualTo(POINTS);
@@ -107,7 +108,7 @@ class MultipleGroupsTest {
             assertAllPoints(client, Consistency.LINEARIZABLE);
             client.dropCollection("points");
             assertThat(client.listCollections()).isEmpty();
-            assertThat(client.createCollection("points", 2, Metric.DOT).points())
+            assertThat(client.createCollection("points", 2, Metric.DOT).info().points())
                     .isZero();
         }
     }
@@ -116,7 +117,8 @@ class MultipleGroupsTest {
     void strictModeLimitsWritesThatSpanGroups() {
         try (GrapeNode _ = launch(3);
                 GrapeClient client = connect()) {
-            CollectionInfo info = client.createCollection("points", 1, Metric.DOT);
+            CollectionInfo info =
+                    client.createCollection("points", 1, Metric.DOT).info();
             CollectionClient points = client.on("points");
             List<Point> first = pointsOfGroup(client, info, 1, 61);
             Update second = Update.upsert(pointsOfGroup(client, info, 2, 1));
@@ -154,7 +156,7 @@ class MultipleGroupsTest {
     }
 
     private static void assertAllPoints(GrapeClient client, Consistency consistency) {
-        CollectionInfo points = client.collection("points");
+        CollectionInfo points = client.collection("points").info();
         assertThat(points.points()).isEqualTo(POINTS);
         long[] ids = LongStream.rangeClosed(0, POINTS).map(i -> POINTS - i).toArray();
         List<Hit> result = client.on(points)
@@ -196,7 +198,7 @@ class MultipleGroupsTest {
             ingestor.flush();
             assertThat(ingestor.acknowledged()).isEqualTo(POINTS);
         }
-        assertThat(client.collection("points").points()).isEqualTo(2 * POINTS);
+        assertThat(client.collection("points").info().points()).isEqualTo(2 * POINTS);
         long[] ids = LongStream.range(POINTS, 2 * POINTS).toArray();
         assertThat(client.on(points).delete(ids).changed()).isEqualTo(POINTS);
     }

@@ -30,7 +30,8 @@ class NodeMetricsSystemTest {
                 .withGroups(GroupSettings.defaults().withInitialGroups(1));
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
-            CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 2, Metric.EUCLIDEAN).info();
             client.bulk().upsert(points, new PointBatch(2).add(1, new float[] {1, 2}, new byte[0]));
             client.on(points).query(QueryRequest.nearest(1, 2).limit(1));
             assertThat(get(node, "/metrics"))

@@ -69,7 +69,7 @@ class OperationsDuringMigrationTest {
         testNode = new TestNode(directory, SHARDS, 2);
         node = testNode.launchAndAwaitLeader();
         client = testNode.connect();
-        points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+        points = client.createCollection("points", 1, Metric.EUCLIDEAN).info();
         write(client, 1);
     }
 
@@ -123,7 +123,8 @@ class OperationsDuringMigrationTest {
     @Test
     @Tag("extended")
     void incrementsByIdAndByFilterAreAppliedExactlyOnce() throws InterruptedException {
-        CollectionInfo info = client.createCollection("counters", 1, Metric.EUCLIDEAN);
+        CollectionInfo info =
+                client.createCollection("counters", 1, Metric.EUCLIDEAN).info();
         CollectionClient counters = client.on(info);
         long[] ids = LongStream.range(0, POINTS).toArray();
         counters.upsert(LongStream.of(ids)
@@ -149,7 +150,8 @@ class OperationsDuringMigrationTest {
     @Test
     @Tag("slow")
     void changeFeedReportsStoredVersions() throws InterruptedException {
-        CollectionInfo info = client.createCollection("versions", 1, Metric.EUCLIDEAN);
+        CollectionInfo info =
+                client.createCollection("versions", 1, Metric.EUCLIDEAN).info();
         long[] ids = LongStream.range(0, 40).toArray();
         PointBatch batch = new PointBatch(1);
         LongStream.of(ids).forEach(id -> batch.add(id, new float[] {id}));

@@ -63,7 +63,7 @@ class PayloadIndexSystemTest {
         try (TestNodes nodes = new TestNodes(directory, CHECKPOINTS)) {
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
-                CollectionClient chunks = client.on(client.createCollection("chunks", 2, Metric.DOT));
+                CollectionClient chunks = client.createCollection("chunks", 2, Metric.DOT);
                 chunks.upsert(IntStream.range(0, 1500)
                         .mapToObj(id -> Point.of(
                                 id,
@@ -140,8 +140,8 @@ class PayloadIndexSystemTest {
     }
 
     private static CollectionClient create(GrapeClient client) {
-        CollectionClient films = client.on(
-                client.createCollection("films", CollectionSchema.empty().withVector("words", VectorSpec.bm25())));
+        CollectionClient films =
+                client.createCollection("films", CollectionSchema.empty().withVector("words", VectorSpec.bm25()));
         films.upsert(points(0, 100, 0));
         films.createIndex("year", IndexType.INTEGER);
         Wait.until("the index", () -> films.describe().unindexedPayloads() == 0);

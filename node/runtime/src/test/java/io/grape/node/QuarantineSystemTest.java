@@ -60,7 +60,8 @@ class QuarantineSystemTest {
     void clientsContinueOnIntactReplicasAndRepairWaitsForHealthyMajority() throws IOException {
         try (TestNodes nodes = start(3, 1, 0);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 4, Metric.EUCLIDEAN).info();
             WriteResult written = load(client, points);
             int damaged = IntStream.rangeClosed(1, 3)
                     .filter(id -> status(client, id).isLeader())
@@ -124,7 +125,8 @@ class QuarantineSystemTest {
     void onlyReplicaReturnsErrorThatNamesTheFile() throws IOException {
         try (TestNodes nodes = start(1, 1, 0);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 4, Metric.EUCLIDEAN).info();
             load(client, points);
             String file = corrupt(nodes.directoryOf(1));
 
@@ -148,7 +150,10 @@ class QuarantineSystemTest {
     void scrubFindsCorruptionThatNoClientReads() throws IOException {
         try (TestNodes nodes = start(1, 1, 8);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
-            long index = load(client, client.createCollection("points", 4, Metric.EUCLIDEAN))
+            long index = load(
+                            client,
+                            client.createCollection("points", 4, Metric.EUCLIDEAN)
+                                    .info())
                     .positions()
                     .getFirst()
                     .index();
@@ -165,7 +170,8 @@ class QuarantineSystemTest {
     void migrationContinuesFromAnIntactReplica() throws IOException {
         try (TestNodes nodes = start(3, 2, 0);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 4, Metric.EUCLIDEAN).info();
             long index = Consistency.atLeast(load(client, points).positions()).minPosition(GROUP);
             // The destination's leader copies from its own replica of the source.
             int damaged = client.node(1).statusAsync(2).join().leaderNodeId();
@@ -189,7 +195,8 @@ class QuarantineSystemTest {
     void twoCorruptReplicasOfFiveAreRebuiltOneAtATime() throws IOException {
         try (TestNodes nodes = start(5, 1, 8);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 4, Metric.EUCLIDEAN).info();
             long index = load(client, points).position().index();
             for (int damaged : List.of(1, 2)) {
                 Wait.until(
@@ -214,7 +221,8 @@ class QuarantineSystemTest {
     void replicaThatCannotBeRepairedDoesNotRetainTheJournal() throws IOException {
         try (TestNodes nodes = start(2, 2, 0);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 4, Metric.EUCLIDEAN).info();
             long index = Consistency.atLeast(load(client, points).positions()).minPosition(GROUP);
             Wait.until(
                     "a checkpoint",

@@ -97,7 +97,7 @@ class QuerySystemTest {
                     base.operation());
             NODES.add(EmbeddedGrape.start(config, client -> client.requestTimeout(Duration.ofSeconds(60))));
             GrapeClient client = NODES.getLast().client();
-            client.on(client.createCollection("small", SCHEMA))
+            client.createCollection("small", SCHEMA)
                     .upsert(List.of(
                             point(
                                     1,
@@ -114,12 +114,12 @@ class QuerySystemTest {
                 chunks = chunks.withIndex(
                         "indexed." + field, field.equals("skewed") ? IndexType.KEYWORD : IndexType.INTEGER);
             }
-            client.on(client.createCollection("chunks", chunks))
+            client.createCollection("chunks", chunks)
                     .upsert(IntStream.range(0, CHUNKS)
                             .mapToObj(QuerySystemTest::chunk)
                             .toList());
             SplittableRandom random = new SplittableRandom(7);
-            client.on(client.createCollection("tied", SCHEMA))
+            client.createCollection("tied", SCHEMA)
                     .upsert(IntStream.range(0, 300)
                             .mapToObj(id -> point(
                                     id,
@@ -162,7 +162,7 @@ class QuerySystemTest {
     /** Returns the result of a read, which must not depend on the number of groups, apart from the versions. */
     private static <T> T read(String collection, Function<CollectionClient, T> read) {
         List<T> results = NODES.stream()
-                .map(node -> read.apply(node.client().on(node.client().collection(collection))))
+                .map(node -> read.apply(node.client().collection(collection)))
                 .toList();
         List<String> texts = results.stream()
                 .map(result -> result.toString().replaceAll("version=\\d+", ""))
@@ -542,7 +542,7 @@ class QuerySystemTest {
     @Test
     void scrollAndSampleReturnEachMatchOnce() {
         GrapeClient client = NODES.getLast().client();
-        CollectionClient points = client.on(client.collection("tied"));
+        CollectionClient points = client.collection("tied");
         for (Filter filter : List.of(Filter.all(), field("n").eq(1), field("n").gt(1))) {
             List<PointId> sampled =
                     points.query(QueryRequest.sample().where(filter).limit(999).offset(5)).hits().stream()

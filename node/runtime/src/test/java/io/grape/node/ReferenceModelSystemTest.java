@@ -164,7 +164,7 @@ class ReferenceModelSystemTest {
         assertThat(stores).hasSizeGreaterThanOrEqualTo(nodeIds.size() * collections.size());
         ShardTable table = client.shards().table();
         for (ComparedCollection collection : collections) {
-            int collectionId = collection.real().collection().id();
+            int collectionId = collection.real().info().id();
             long[] ids = LongStream.iterate(1_000, id -> id + 1)
                     .filter(id -> table.groupOf(table.shardOf(collectionId, 0, id)) == 1)
                     .limit(GARBAGE_ROWS)

@@ -52,10 +52,10 @@ class RejectionMessagesTest {
                 NodeConfigFile.single(directory, TestPorts.free(), settings),
                 config -> config.requestTimeout(Duration.ofSeconds(60)));
         client = grape.client();
-        dropped = client.createCollection("dropped", 2, Metric.DOT);
+        dropped = client.createCollection("dropped", 2, Metric.DOT).info();
         client.dropCollection("dropped");
-        films = client.createCollection("films", 2, Metric.COSINE);
-        books = client.createCollection("books", 2, Metric.DOT);
+        films = client.createCollection("films", 2, Metric.COSINE).info();
+        books = client.createCollection("books", 2, Metric.DOT).info();
         for (int id = 1; id <= 3; id++) {
             client.bulk().upsert(films, new PointBatch(2).add(id, QUERY, TestPayloads.ofLength(60_000)));
         }

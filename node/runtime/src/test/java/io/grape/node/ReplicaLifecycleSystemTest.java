@@ -107,7 +107,7 @@ class ReplicaLifecycleSystemTest {
             bytes[1_000] ^= 1;
             Files.write(segment, bytes);
             nodes.start(owner);
-            assertThat(client.on(client.collection("points")).count().points()).isEqualTo(POINTS);
+            assertThat(client.collection("points").count().points()).isEqualTo(POINTS);
         }
     }
 
@@ -206,7 +206,8 @@ class ReplicaLifecycleSystemTest {
     }
 
     private static CollectionInfo load(GrapeClient client) {
-        CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+        CollectionInfo points =
+                client.createCollection("points", 1, Metric.EUCLIDEAN).info();
         for (int id = 0; id < POINTS; id++) {
             client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}));
         }

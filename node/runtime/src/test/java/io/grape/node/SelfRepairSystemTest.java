@@ -76,7 +76,7 @@ class SelfRepairSystemTest {
                 .endpoint(MEMBERS.getFirst().endpoint())
                 .requestTimeout(TIMEOUT)
                 .build());
-        points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+        points = client.createCollection("points", 4, Metric.EUCLIDEAN).info();
         write(200);
         for (int id = 1; id < 3; id++) {
             client.admin().addNode(id, MEMBERS.get(id).endpoint());

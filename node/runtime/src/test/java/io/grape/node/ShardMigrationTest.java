@@ -44,7 +44,8 @@ class ShardMigrationTest {
         try (GrapeNode node = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
             assertThat(node.leaderNodeId()).isZero();
-            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            CollectionInfo points =
+                    client.createCollection("points", 1, Metric.EUCLIDEAN).info();
             AtomicBoolean stop = new AtomicBoolean();
             AtomicLong writes = new AtomicLong();
             Thread writer = new Thread(() -> write(points, acknowledged, stop, writes));
@@ -62,7 +63,7 @@ class ShardMigrationTest {
         try (GrapeNode node = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
             assertThat(node.leaderNodeId()).isZero();
-            assertAcknowledgedWrites(client, client.collection("points"), acknowledged);
+            assertAcknowledgedWrites(client, client.collection("points").info(), acknowledged);
             assertThat(client.shards().table().epoch()).isEqualTo(1 + SHARDS + 1);
         }
     }

@@ -65,7 +65,8 @@ class SingleNodeTest {
     @Test
     @Order(1)
     void upsertsSearchesReplacesAndDeletesPoints() {
-        CollectionInfo words = client.createCollection("words", 2, Metric.EUCLIDEAN);
+        CollectionInfo words =
+                client.createCollection("words", 2, Metric.EUCLIDEAN).info();
         WriteResult written = client.bulk()
                 .upsert(
                         words,
@@ -98,8 +99,8 @@ class SingleNodeTest {
     @Test
     @Order(2)
     void createIsIdempotentAndRejectsConflictingSchema() {
-        CollectionInfo first = client.createCollection("twice", 3, Metric.DOT);
-        CollectionInfo second = client.createCollection("twice", 3, Metric.DOT);
+        CollectionInfo first = client.createCollection("twice", 3, Metric.DOT).info();
+        CollectionInfo second = client.createCollection("twice", 3, Metric.DOT).info();
         assertThat(second.id()).isEqualTo(first.id());
         assertRejected(() -> client.createCollection("twice", 4, Metric.DOT), ErrorCode.COLLECTION_EXISTS);
         assertRejected(() -> client.createCollection("twice?", 4, Metric.DOT), ErrorCode.VALIDATION_FAILED);
@@ -120,8 +121,9 @@ class SingleNodeTest {
     @Test
     @Order(3)
     void invalidVectorRejectsWholeBatch() {
-        CollectionInfo dot = client.createCollection("bad-dot", 2, Metric.DOT);
-        CollectionInfo cosine = client.createCollection("bad-cosine", 2, Metric.COSINE);
+        CollectionInfo dot = client.createCollection("bad-dot", 2, Metric.DOT).info();
+        CollectionInfo cosine =
+                client.createCollection("bad-cosine", 2, Metric.COSINE).info();
         assertRejected(
                 () -> client.bulk().upsert(dot, new PointBatch(3).add(1, new float[3])), ErrorCode.DIMENSION_MISMATCH);
         for (float bad : new float[] {Float.NaN, Float.POSITIVE_INFINITY, Float.NEGATIVE_INFINITY}) {
@@ -132,7 +134,7 @@ class SingleNodeTest {
                 () -> client.bulk().upsert(cosine, new PointBatch(2).add(1, new float[] {3e38f, 0})),
                 ErrorCode.NOT_FINITE);
         assertRejected(() -> client.bulk().upsert(dot, new PointBatch(2)), ErrorCode.EMPTY_BATCH);
-        assertThat(client.collection("bad-dot").points()).isZero();
+        assertThat(client.collection("bad-dot").info().points()).isZero();
         assertThat(client.bulk()
                         .upsert(dot, new PointBatch(2).add(1, new float[2]))
                         .changed())
@@ -143,7 +145,8 @@ class SingleNodeTest {
     @Test
     @Order(3)
     void conditionalWriteRequiresMatchingVersion() {
-        CollectionInfo collection = client.createCollection("conditional", 1, Metric.DOT);
+        CollectionInfo collection =
+                client.createCollection("conditional", 1, Metric.DOT).info();
         float[] vector = {1};
         long first = client.bulk()
                 .upsert(collection, new PointBatch(1).add(7, vector).ifAbsent())
@@ -160,13 +163,14 @@ class SingleNodeTest {
                         client, collection, new long[] {8, 7}, new long[] {PointBatch.ANY_VERSION, first}))
                 .hasMessageContaining("the point at batch index 1 has version ")
                 .hasMessageContaining("the batch was not applied");
-        assertThat(client.collection("conditional").points()).isEqualTo(2);
+        assertThat(client.collection("conditional").info().points()).isEqualTo(2);
     }
 
     @Test
     @Order(4)
     void rejectsInvalidSearches() {
-        CollectionInfo cosine = client.createCollection("bad-search", 2, Metric.COSINE);
+        CollectionInfo cosine =
+                client.createCollection("bad-search", 2, Metric.COSINE).info();
         float[] query = {1, 0};
         assertRejected(
                 () -> PlainMessages.search(client, cosine, query, 0, SearchOptions.DEFAULT), ErrorCode.INVALID_K);
@@ -198,7 +202,7 @@ class SingleNodeTest {
     @Test
     @Order(5)
     void acceptsBatchAboveThePointLimit() {
-        CollectionInfo dot = client.createCollection("big", 2, Metric.DOT);
+        CollectionInfo dot = client.createCollection("big", 2, Metric.DOT).info();
         PointBatch batch = new PointBatch(2);
         for (int i = 0; i < NodeLimits.defaults().maxBatchPoints() + 1; i++) {
             batch.add(i, new float[2]);
@@ -209,7 +213,7 @@ class SingleNodeTest {
     @Test
     @Order(6)
     void readAtWritePositionSeesWrite() {
-        CollectionInfo dot = client.createCollection("positions", 2, Metric.DOT);
+        CollectionInfo dot = client.createCollection("positions", 2, Metric.DOT).info();
         for (int i = 1; i <= 50; i++) {
             WriteResult written = client.bulk().upsert(dot, new PointBatch(2).add(i, new float[] {i, i}));
             QueryResult found = client.on(dot)
@@ -256,7 +260,8 @@ class SingleNodeTest {
     @Test
     @Order(10)
     void dataSurvivesRestart() throws Exception {
-        CollectionInfo collection = client.createCollection("kept", 2, Metric.EUCLIDEAN);
+        CollectionInfo collection =
+                client.createCollection("kept", 2, Metric.EUCLIDEAN).info();
         for (int i = 0; i < 300; i++) {
             client.bulk()
                     .upsert(collection, new PointBatch(2).add(i % 100, new float[] {i, 1}, TestPayloads.of("p" + i)));
@@ -267,7 +272,7 @@ class SingleNodeTest {
         node.awaitShutdown();
 
         start();
-        CollectionInfo recovered = client.collection("kept");
+        CollectionInfo recovered = client.collection("kept").info();
         assertThat(recovered.points()).isEqualTo(100);
         List<Hit> result =
                 client.on(recovered).retrieve(RetrieveRequest.of(0, 99).withVectors(VectorSelector.ALL));

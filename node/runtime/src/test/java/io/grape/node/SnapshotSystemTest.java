@@ -63,7 +63,8 @@ class SnapshotSystemTest {
     void stoppedFollowerCatchesUpFromSnapshot() {
         nodes.startAll();
         try (GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
+                    .info();
             write(client, collection, 0, 100);
             int leader = TestNodes.awaitStableLeader(client, 1);
             int follower = leader % 3 + 1;
@@ -87,7 +88,8 @@ class SnapshotSystemTest {
         nodes.setIndex(new IndexSettings(true, 256, 64, 2, IndexSettings.BacklogLimits.DEFAULT));
         nodes.startAll();
         try (GrapeClient client = nodes.connect(TIMEOUT)) {
-            CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
+                    .info();
             CollectionClient points = client.on(collection);
             points.createIndex("year", IndexType.INTEGER);
             nodes.stop(3);

@@ -49,7 +49,8 @@ class ThreadingSystemTest {
 
     /** Writes more points concurrently, then reads all that were ever written. */
     private void writeAndVerify(GrapeClient client) {
-        CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+        CollectionInfo points =
+                client.createCollection("points", 1, Metric.EUCLIDEAN).info();
         IntStream.range(written, written + POINTS_PER_ROUND)
                 .mapToObj(id -> client.bulk()
                         .upsertAsync(points, new PointBatch(1).add(id, new float[] {id}, TestPayloads.of(id))))
@@ -124,7 +125,8 @@ class ThreadingSystemTest {
                 directory, CheckpointSettings.defaults(), 1, GroupSettings.defaults(), OperationSettings.embedded())) {
             start(nodes, 1, 2);
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
-                CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+                CollectionInfo points =
+                        client.createCollection("points", 1, Metric.EUCLIDEAN).info();
                 assertThat(client.groupIds())
                         .as("groups of a new node with two pipelines")
                         .containsExactly(1);
@@ -172,8 +174,7 @@ class ThreadingSystemTest {
                 client.shards().move(0, destination);
                 writeAndVerify(client);
                 Wait.until("the migration", () -> {
-                    client.on(client.collection("points"))
-                            .query(QueryRequest.nearest(0).limit(1));
+                    client.collection("points").query(QueryRequest.nearest(0).limit(1));
                     return client.shards().table().groupOf(0) == destination;
                 });
 

@@ -67,7 +67,8 @@ class TlsClusterTest {
             nodes.setIndex(new IndexSettings(true, Integer.MAX_VALUE, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
-                CollectionInfo points = client.createCollection("points", 1024, Metric.EUCLIDEAN);
+                CollectionInfo points = client.createCollection("points", 1024, Metric.EUCLIDEAN)
+                        .info();
                 nodes.stop(3);
                 IntStream.range(0, 1_300)
                         .mapToObj(id -> {
@@ -109,18 +110,19 @@ class TlsClusterTest {
             // Bootstrap requires all initial members.
             try (GrapeNode third = launch(2, tls)) {
                 assertThat(third.config().nodeId()).isEqualTo(2);
-                CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+                CollectionInfo points =
+                        client.createCollection("points", 1, Metric.EUCLIDEAN).info();
                 assertThat(client.bulk()
                                 .upsert(points, new PointBatch(1).add(1, new float[] {1}))
                                 .changed())
                         .isOne();
             }
             try (GrapeNode impostor = launch(2, new TlsFiles(tls.ca(), other.certificate(), other.key()))) {
-                CollectionInfo points = client.collection("points");
+                CollectionInfo points = client.collection("points").info();
                 for (int id = 2; id < 20; id++) {
                     client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}));
                 }
-                assertThat(client.collection("points").points()).isEqualTo(19);
+                assertThat(client.collection("points").info().points()).isEqualTo(19);
                 assertThat(first.leaderNodeId())
                         .isEqualTo(second.leaderNodeId())
                         .isIn(0, 1);
@@ -136,9 +138,9 @@ class TlsClusterTest {
                 // Writes now need the restarted node.
                 CloseHelper.close(first);
                 for (int id = 20; id < 30; id++) {
-                    local.bulk().upsert(local.collection("points"), new PointBatch(1).add(id, new float[] {id}));
+                    local.bulk().upsert(local.collection("points").info(), new PointBatch(1).add(id, new float[] {id}));
                 }
-                assertThat(client.collection("points").points()).isEqualTo(29);
+                assertThat(client.collection("points").info().points()).isEqualTo(29);
                 assertThatThrownBy(() -> GrapeClient.connect(
                                 ClientConfig.of(third.config().endpoint())))
                         .hasMessageContaining("requires TLS");

@@ -65,8 +65,8 @@ class UpdatesSystemTest {
 
     @Test
     void filterSelectsTheSamePointsWhileItsIndexCatchesUp() {
-        CollectionClient indexed = client.on(
-                client.createCollection("indexed", CollectionSchema.empty().withIndex("n", IndexType.INTEGER)));
+        CollectionClient indexed =
+                client.createCollection("indexed", CollectionSchema.empty().withIndex("n", IndexType.INTEGER));
         indexed.upsert(LongStream.range(0, 200)
                 .mapToObj(id -> Point.of(id).payload(Map.of("n", id)))
                 .toList());
@@ -80,7 +80,7 @@ class UpdatesSystemTest {
 
     @Test
     void largeUpsertIsCounted() {
-        CollectionClient large = client.on(client.createCollection("large", 3_072, Metric.DOT));
+        CollectionClient large = client.createCollection("large", 3_072, Metric.DOT);
         large.upsert(Point.of(7).payload(Map.of("text", "x".repeat(1 << 20))));
 
         WriteResult result = large.upsert(LongStream.range(0, 100)
@@ -93,7 +93,7 @@ class UpdatesSystemTest {
     /** Points share a version only if one log entry wrote them. */
     @Test
     void writeThatFitsALogEntryIsOneEntry() {
-        CollectionInfo info = client.createCollection("whole", 128, Metric.DOT);
+        CollectionInfo info = client.createCollection("whole", 128, Metric.DOT).info();
         CollectionClient whole = client.on(info);
         for (int count : new int[] {1_000, 3_000}) {
             long[] ids = LongStream.range(0, count).toArray();
@@ -117,7 +117,7 @@ class UpdatesSystemTest {
 
     @Test
     void retrieveSeesAllOrNoneOfAWriteAsLargeAsItsEntry() {
-        CollectionClient large = client.on(client.createCollection("snapshot", CollectionSchema.empty()));
+        CollectionClient large = client.createCollection("snapshot", CollectionSchema.empty());
         long[] ids = LongStream.range(0, 8).toArray();
         large.upsert(LongStream.of(ids)
                 .mapToObj(id -> Point.of(id).payload(Map.of("text", "x".repeat(1_040_000))))
@@ -131,7 +131,7 @@ class UpdatesSystemTest {
 
     @Test
     void retrieveAndScrollOfMoreThanMaxKPointsUseOneSnapshot() {
-        CollectionClient many = client.on(client.createCollection("one-page", CollectionSchema.empty()));
+        CollectionClient many = client.createCollection("one-page", CollectionSchema.empty());
         long[] ids = LongStream.range(0, MessageLimits.MAX_K + 10).toArray();
         many.upsert(LongStream.of(ids).mapToObj(id -> Point.of(id)).toList());
         long last = ids.length - 1;
@@ -152,15 +152,15 @@ class UpdatesSystemTest {
 
     @Test
     void readOfSeveralPagesSeesAllOrNoneOfEachWrite() {
-        CollectionClient paged = client.on(client.createCollection("paged", CollectionSchema.empty()));
+        CollectionClient paged = client.createCollection("paged", CollectionSchema.empty());
         assertPagesShowOneSnapshot(paged);
         client.dropCollection("paged");
     }
 
     @Test
     void readOfSeveralPagesUnderAShardKeySeesOneSnapshotOfOnlyThatKey() {
-        CollectionClient all = client.on(
-                client.createCollection("paged-keys", CollectionSchema.empty().sharding(Sharding.BY_KEY)));
+        CollectionClient all =
+                client.createCollection("paged-keys", CollectionSchema.empty().sharding(Sharding.BY_KEY));
         List<ShardKey> keys = List.of(ShardKey.of("read"), ShardKey.of("other"));
         all.createShardKeys(keys);
         all.withShardKey(keys.getLast())
@@ -199,7 +199,8 @@ class UpdatesSystemTest {
 
     @Test
     void morePointsThanAMessageListsAreWrittenAndReadAtomically() {
-        CollectionInfo info = client.createCollection("long-batch", 1, Metric.EUCLIDEAN);
+        CollectionInfo info =
+                client.createCollection("long-batch", 1, Metric.EUCLIDEAN).info();
         CollectionClient points = client.on(info);
         long[] ids = LongStream.range(0, 66_000).toArray();
         int last = ids.length - 1;
@@ -230,7 +231,7 @@ class UpdatesSystemTest {
 
     @Test
     void readThatIsTooLargeToCheckFailsOnlyIfItOverlapsAWrite() {
-        CollectionClient sparse = client.on(client.createCollection("unchecked", CollectionSchema.empty()));
+        CollectionClient sparse = client.createCollection("unchecked", CollectionSchema.empty());
         RetrieveRequest request = RetrieveRequest.of(
                 LongStream.rangeClosed(0, MessageLimits.MAX_LISTED_POINTS).toArray());
         CollectionClient interleaved = sparse.withHeapListener(_ -> sparse.upsert(Point.of(1)));
@@ -249,7 +250,7 @@ class UpdatesSystemTest {
 
     @Test
     void invalidInputIsExplainedAndChangesNothing() {
-        CollectionInfo info = client.createCollection("invalid", 1, Metric.DOT);
+        CollectionInfo info = client.createCollection("invalid", 1, Metric.DOT).info();
         CollectionClient points = client.on(info);
         Point ownPart = Point.of(1).payload(Map.of("text", "x".repeat(MessageLimits.PART_BYTES)));
 
@@ -259,13 +260,13 @@ class UpdatesSystemTest {
                 .hasMessageContaining("point 2 does not exist");
         assertThatThrownBy(() -> client.bulk().upsert(info, new PointBatch(1).add(3, new float[1], new byte[] {'x'})))
                 .hasMessageContaining("point 3: payload is not a JSON object");
-        assertThat(client.collection("invalid").points()).isZero();
+        assertThat(client.collection("invalid").info().points()).isZero();
     }
 
     @Test
     @Tag("slow")
     void incrementsAreAppliedExactlyOnceAcrossLeaderChanges() {
-        CollectionInfo info = client.createCollection("counters", 1, Metric.DOT);
+        CollectionInfo info = client.createCollection("counters", 1, Metric.DOT).info();
         CollectionClient counters = client.on(info);
         counters.upsert(LongStream.range(0, 20)
                 .mapToObj(id -> Point.of(id, new float[] {id}))

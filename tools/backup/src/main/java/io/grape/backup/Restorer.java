@@ -109,7 +109,8 @@ final class Restorer {
         String target = entry.definition().name();
         String name = isScoped ? SCOPED_STAGING_PREFIX + target : STAGING_PREFIX + hash(runner + target);
         client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
-        return client.createNewCollection(name, entry.definition().schema().withoutExpiry());
+        return client.createNewCollection(name, entry.definition().schema().withoutExpiry())
+                .info();
     }
 
     /** Points must not expire before they have been counted. */

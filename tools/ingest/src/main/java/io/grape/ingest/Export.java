@@ -100,7 +100,7 @@ public final class Export {
      * @throws GrapeException if a request fails
      */
     public long run(GrapeClient client, String collection) throws IOException {
-        CollectionInfo info = client.collection(collection);
+        CollectionInfo info = client.collection(collection).info();
         int groups = client.shards().table().groups().size();
         CollectionClient source = shardKeys.isEmpty()
                 ? client.on(info)

@@ -228,7 +228,8 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
                             || info.aliases().contains(request.collection()));
             CollectionInfo collection = request.create() && !exists
                     ? client.createCollection(request.collection(), initialSchema())
-                    : client.collection(request.collection());
+                            .info()
+                    : client.collection(request.collection()).info();
             inputs.vectors().forEach(field -> requireVector(field, collection));
             requireSharding(collection);
             Map<UUID, Long> firstIds = new RowNumbering(client.on(collection), inputs).firstIds(saved);

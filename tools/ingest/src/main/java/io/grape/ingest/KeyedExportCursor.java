@@ -39,7 +39,7 @@ final class KeyedExportCursor implements Iterator<Hit> {
         this.collection = collection;
         this.total = total;
         this.progress = progress;
-        long dimensions = collection.collection().schema().columns().stream()
+        long dimensions = collection.info().schema().columns().stream()
                 .mapToLong(column -> column.spec().dimension())
                 .sum();
         long pagePoints = ExportCursor.PAGE_BYTES / (ASSUMED_PAYLOAD_BYTES + dimensions * Float.BYTES);

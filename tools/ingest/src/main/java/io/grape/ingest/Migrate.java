@@ -123,7 +123,8 @@ public final class Migrate {
                 .put("source", identity)
                 .put("run", UUID.randomUUID().toString());
         return client.createNewCollection(
-                name, DeferredSettings.omit(source.description().schema(), MARKER, marker));
+                        name, DeferredSettings.omit(source.description().schema(), MARKER, marker))
+                .info();
     }
 
     /** A copy that differs must stay as it is, and unrestricted, so that it can be examined and repaired. */

@@ -104,14 +104,17 @@ class ContainerScenario {
             command.addAll(JavaCommand.of(ContainerScenario.class.getName(), FaultyCluster.FAST_START_JVM_OPTIONS));
             command.addAll(List.of("client", directory.toString()));
             Subprocess.run(command.toArray(String[]::new));
-            assertThat(node.client().collection("points").points()).isEqualTo(2000);
+            assertThat(node.client().collection("points").info().points()).isEqualTo(2000);
         }
     }
 
     private static void runClient(Path directory) {
         try (GrapeClient client = GrapeClient.connect(
                 config(PUBLISHED).tlsCa(directory.resolve("ca.pem")).build())) {
-            writeAndRead(client, client.createCollection("points", 1024, Metric.EUCLIDEAN), 2000);
+            writeAndRead(
+                    client,
+                    client.createCollection("points", 1024, Metric.EUCLIDEAN).info(),
+                    2000);
         }
     }
 
@@ -122,7 +125,9 @@ class ContainerScenario {
                 DriverHandle driver =
                         DriverHandle.forClient(DriverConfig.embedded().withDirectory(directory.resolve("aeron")), 0)) {
             assertThat(node.node().driverDirectory()).startsWith(Path.of("/dev/shm"));
-            CollectionInfo points = node.client().createCollection("points", 1024, Metric.EUCLIDEAN);
+            CollectionInfo points = node.client()
+                    .createCollection("points", 1024, Metric.EUCLIDEAN)
+                    .info();
             String endpoint = node.node().config().endpoint();
             // One thread runs all of these clients, because 250 polling threads would starve the node.
             for (int id = 1; id <= 250; id++) {

@@ -51,7 +51,8 @@ class ThrottledLinkScenario {
         try (FaultyCluster cluster = FaultyCluster.start(Path.of(arguments[0]), 3, options);
                 GrapeClient client = ClusterMonitor.connect(cluster.processes(), TIMEOUT, TIMEOUT)) {
             ClusterMonitor monitor = new ClusterMonitor(cluster.processes(), client);
-            CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.DOT);
+            CollectionInfo collection =
+                    client.createCollection("points", DIMENSION, Metric.DOT).info();
             monitor.awaitConvergence(TIMEOUT);
             cluster.processes().kill(LAGGING_NODE);
             fill(client, collection);

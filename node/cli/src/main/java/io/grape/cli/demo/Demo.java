@@ -135,7 +135,8 @@ public final class Demo {
     private void runSteps(LocalCluster cluster, ClusterMonitor monitor, GrapeClient client, WordVectors words)
             throws IOException {
         out.step(2, "Load word vectors");
-        CollectionInfo collection = client.createCollection(WORDS_COLLECTION, words.dimension(), Metric.COSINE);
+        CollectionInfo collection = client.createCollection(WORDS_COLLECTION, words.dimension(), Metric.COSINE)
+                .info();
         WordLoader.Result ingest =
                 new WordLoader(client, words).load(collection, out.progress("loaded", words.count()));
         out.line(
@@ -149,7 +150,8 @@ public final class Demo {
         Histogram local = timing.measure(TIMED_SEARCHES, K, Consistency.LOCAL);
 
         out.step(4, "Kill the leader under write load");
-        CollectionInfo failover = client.createCollection(FAILOVER_COLLECTION, words.dimension(), Metric.COSINE);
+        CollectionInfo failover = client.createCollection(FAILOVER_COLLECTION, words.dimension(), Metric.COSINE)
+                .info();
         FailoverStep.Result failoverResult;
         try (WriteStream stream = new WriteStream(client, failover, words, WRITES_PER_SECOND)) {
             failoverResult = new FailoverStep(cluster, monitor, out).run(stream, failover);

@@ -84,8 +84,7 @@ public final class RecallMeter {
     }
 
     private Measurement measure(List<Truth> truths, int ef, boolean exact) {
-        boolean largerIsNearer =
-                collection.collection().schema().column(using).spec().largerIsNearer();
+        boolean largerIsNearer = collection.info().schema().column(using).spec().largerIsNearer();
         double[] recalls = new double[truths.size()];
         long[] latenciesNs = new long[truths.size()];
         boolean allExact = true;

@@ -104,7 +104,7 @@ public final class Operations {
                             && named.keys().size() > 1);
             if (failure.status() == 413
                     && spansKeys
-                    && collection.collection().schema().sharding() == Sharding.BY_KEY) {
+                    && collection.info().schema().sharding() == Sharding.BY_KEY) {
                 throw new ApiException(
                         400, failure.getMessage() + ", or scroll one shard key at a time, with shard_key");
             }
@@ -147,7 +147,7 @@ public final class Operations {
             CollectionClient collection, long points, PayloadSelector payload, VectorSelector vectors) {
         long pointBytes = payload.equals(PayloadSelector.NONE) ? 512 : 8192;
         if (!vectors.equals(VectorSelector.NONE)) {
-            for (VectorColumn column : collection.collection().schema().columns()) {
+            for (VectorColumn column : collection.info().schema().columns()) {
                 // A vector exists in the reply buffer, in a copy of the reply and as an array.
                 pointBytes += 3L * Float.BYTES * column.spec().dimension();
             }

@@ -92,7 +92,7 @@ public final class SnapshotOperations {
 
     /** Starts creating a snapshot; see {@link SnapshotJobs#await}. */
     public Future<SnapshotInfo> create() {
-        CollectionInfo source = client.collection(collection);
+        CollectionInfo source = client.collection(collection).info();
         return submit("CREATE_SNAPSHOT", directory -> {
             Path temporary = directory.createTemporary();
             try {

@@ -80,7 +80,8 @@ public final class ComparedCollection {
                 "sparse", VectorSpec.sparse(),
                 "words", VectorSpec.bm25()));
         model.indexes.putAll(indexed ? RandomRequests.FIELDS : Map.of());
-        this.info = client.createCollection(indexed ? "indexed" : "unindexed", model.schema());
+        this.info = client.createCollection(indexed ? "indexed" : "unindexed", model.schema())
+                .info();
         this.real = client.on(info.name());
         update(
                 List.of(Update.upsert(
