@@ -132,7 +132,7 @@ class MessageFamiliesTest {
                             comparable(result.positions(), 0));
                 case GrapeException error ->
                     List.of(
-                            error instanceof UpdateException ? "UpdateException" : "Exception",
+                            "Exception",
                             error.code(),
                             error.getMessage());
                 case List<?> list ->
@@ -332,6 +332,17 @@ class MessageFamiliesTest {
                     admin.createCollection("stale", CollectionSchema.empty().withVector("", spec)));
             callEverything("stale");
         }
+    }
+
+    @Test
+    void upsertWithAStaleSchemaReachesAVectorThatIsNoLongerDense() {
+        administer(admin -> admin.createCollection("redefined", 2, Metric.DOT).addVector("other", VectorSpec.dense(1, Metric.DOT)));
+        same("redefined", points -> points.upsert(Point.of(1, new float[2])));
+        administer(admin -> admin.on("redefined").dropVector(""));
+        administer(admin -> admin.on("redefined").addVector("", VectorSpec.multi(2, Metric.DOT)));
+
+        assertThat(same("redefined", points -> points.upsert(Point.of(2, new float[2])))).doesNotContain("Exception");
+        assertSamePoints("redefined");
     }
 
     @Test

@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionBinding {
 
     private static final long LAGGING_REPLICA_DELAY_NS = 2_000_000;
-    private static final Set<ErrorCode> VECTOR_ERRORS = Set.of(ErrorCode.UNKNOWN_VECTOR, ErrorCode.DIMENSION_MISMATCH);
     private static final Set<ErrorCode> SCHEMA_ERRORS = Set.of(
             ErrorCode.UNKNOWN_VECTOR,
             ErrorCode.DIMENSION_MISMATCH,
@@ -236,13 +235,14 @@ public final class CollectionBinding {
 
         @SuppressWarnings("FutureReturnValueIgnored") // The dependent stages only forward outcomes.
         void start(CollectionInfo used, List<Update> resolved) {
-            CompletableFuture<WriteResult> attempt;
+            WriteCall call = new WriteCall(router, StrictMode.requestHash(nameHash, used.schema()), result::isDone);
+CompletableFuture<WriteResult> attempt;
             try {
                 StrictRules strict = StrictRules.of(used.schema(), source);
                 if (strict != null) {
                     strict.checkUpdates(resolved);
                 }
-                attempt = new WriteCall(router, StrictMode.requestHash(nameHash, used.schema()), result::isDone)
+                attempt = call
                         .start(UpdateWrite.of(used, resolved, router.table()));
             } catch (ModelException invalid) {
                 if (!SCHEMA_ERRORS.contains(invalid.code())) {
@@ -261,9 +261,8 @@ public final class CollectionBinding {
                 } else if (failure instanceof GrapeException error && mayHaveMoved(error)) {
                     restartInBackground(() -> retarget(used, error, deadlineNs));
                 } else if (failure instanceof UpdateException error
-                        && VECTOR_ERRORS.contains(error.code())
+                        && call.hasStaleVector()
                         && error.hadNoEffect()) {
-                    // The operations fit the cached schema, so that may be stale.
                     restartInBackground(() -> withNewSchema(used, error));
                 } else {
                     result.completeExceptionally(failure);

@@ -51,6 +51,8 @@ public final class WriteCall {
     /** Cleared once a part is applied, because the rest of the update must then go to the same collection. */
     private volatile long nameHash;
 
+private volatile boolean hasStaleVector;
+
     /**
      * Creates a call in which each part has the router's time limit.
      *
@@ -75,6 +77,9 @@ public final class WriteCall {
         startLanes(write.split(new Splitter(router)), core.nanoTime() + timeoutNs);
         return future;
     }
+
+/** Returns whether a group lacked the dense vector for which the cached schema made a part an {@code Upsert}. */
+public boolean hasStaleVector() { return hasStaleVector; }
 
     /** Replaces one active lane, or the initial count, with a lane for each group or unordered part. */
     private void startLanes(List<Write.Part> parts, long deadlineNs) {
@@ -210,7 +215,9 @@ public final class WriteCall {
                 // The session has requested a newer shard table and allowed some time for it to arrive.
                 splitAgain();
             } else {
-                fail(new GrapeException(code, message));
+                boolean isVectorError = code == ErrorCode.UNKNOWN_VECTOR || code == ErrorCode.DIMENSION_MISMATCH;
+if (isVectorError && parts.element().request().operation() == Operation.UPSERT) { hasStaleVector = true; }
+fail(new GrapeException(code, message));
             }
         }
 
