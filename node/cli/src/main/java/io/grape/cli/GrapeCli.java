@@ -56,7 +56,6 @@ import picocli.CommandLine.Spec;
             KeysCommand.class,
             CertsCommand.class,
             DriverCommand.class,
-            ConvertCommand.class,
             AotCacheCommand.class,
             CompletionCommand.class
         },

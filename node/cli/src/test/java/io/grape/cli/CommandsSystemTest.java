@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
 import io.grape.cli.demo.WordVectors;
-import io.grape.ingest.gvec.VectorEncoding;
-import io.grape.ingest.gvec.VectorFileWriter;
+import io.grape.ingest.gvec.VectorFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -99,13 +99,8 @@ class CommandsSystemTest {
     private static Path writeFirstWords(Path file, int count) throws IOException {
         WordVectors words = WordVectors.load(Repository.wordFile(), count);
         List<String> labels = IntStream.range(0, count).mapToObj(words::word).toList();
-        try (var writer = VectorFileWriter.create(file, VectorEncoding.FLOAT32, labels, words.dimension())) {
-            for (int id = 0; id < count; id++) {
-                writer.add(words.vector(id));
-            }
-            writer.finish();
-        }
-        return file;
+        float[][] rows = IntStream.range(0, count).mapToObj(words::vector).toArray(float[][]::new);
+        return Files.write(file, VectorFiles.encode(labels, rows));
     }
 
     private int run(String... arguments) {

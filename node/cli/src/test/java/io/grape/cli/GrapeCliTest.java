@@ -26,7 +26,7 @@ class GrapeCliTest {
     void helpListsCommandsAndExitCodes() {
         assertThat(run("--help")).isEqualTo(ExitCode.OK);
         assertThat(out.toString())
-                .contains("serve", "demo", "status", "collections", "search", "get", "journal", "convert")
+                .contains("serve", "demo", "status", "collections", "search", "get", "journal")
                 .contains("Exit codes:", "69", "70", "74", "78");
     }
 
@@ -41,10 +41,7 @@ class GrapeCliTest {
                 "get",
                 "journal",
                 "journal inspect",
-                "journal verify",
-                "convert",
-                "convert words",
-                "convert images"
+                "journal verify"
             })
     void commandPrintsHelpAndRejectsUnknownOption(String command) {
         assertThat(run((command + " --help").split(" "))).isEqualTo(ExitCode.OK);
@@ -75,8 +72,6 @@ class GrapeCliTest {
             strings = {
                 "",
                 "xyzzy",
-                "convert",
-                "convert words",
                 "search",
                 "search --collection x",
                 "search --collection x --id 1 --vector 1,2",
@@ -105,7 +100,6 @@ class GrapeCliTest {
             collection scroll x --limit -1                      | --limit must be greater than 0, but is -1
             collection changes x --from 0                       | --from must be greater than 0, but is 0
             collection list --timeout 0                         | --timeout must be greater than 0, but is 0
-            convert words a b --limit 0                         | --limit must be greater than 0, but is 0
             node drain 1 --no-wait --wait 5                     | --wait has no effect with --no-wait
             node drain 1 --cancel --wait 5                      | --wait has no effect with --cancel
             node replace 1 2 --wait -1                          | --wait must be at least 0, but is -1
@@ -131,34 +125,6 @@ class GrapeCliTest {
                 .isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("force, async or none", "'often'");
         assertThat(directory).isEmptyDirectory();
-    }
-
-    @Test
-    void convertWritesVectorFile() throws IOException {
-        Path source = Files.writeString(
-                directory.resolve("words.json"),
-                "{\"dimensions\":2,\"words\":[\"the\"],\"vectors\":{\"the\":[1,2,2.2,0]}}");
-        Path target = directory.resolve("words.gvec");
-
-        assertThat(run("convert", "words", source.toString(), target.toString(), "--encoding", "int16_scaled"))
-                .isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("1 vectors of 2 dimensions");
-        assertThat(target).exists();
-    }
-
-    @Test
-    void missingOrCorruptFileExitsWithFault() throws IOException {
-        String missing = directory.resolve("missing").toString();
-        String target = directory.resolve("target").toString();
-        assertThat(run("convert", "words", missing, target)).isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("IO_FAILURE", missing);
-
-        String corrupt =
-                Files.writeString(directory.resolve("damaged"), "no JSON").toString();
-        assertThat(run("convert", "words", corrupt, target)).isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("DATA_CORRUPT", corrupt);
-
-        assertThat(run("convert", "images", corrupt, corrupt, target)).isEqualTo(ExitCode.FAULT);
     }
 
     @Test

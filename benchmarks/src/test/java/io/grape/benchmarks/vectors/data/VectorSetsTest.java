@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
 import io.grape.ingest.gvec.VectorEncoding;
-import io.grape.ingest.gvec.VectorFileWriter;
+import io.grape.benchmarks.convert.VectorFileWriter;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -40,12 +40,19 @@ import java.util.zip.CRC32C;
  */
 public final class VectorFile implements AutoCloseable {
     /** ASCII GRAPEVEC, read as a little-endian long. */
-    static final long MAGIC = 0x4345_5645_5041_5247L;
+    public static final long MAGIC = 0x4345_5645_5041_5247L;
 
-    static final int FORMAT_VERSION = 1;
-    static final int HEADER_LENGTH = 64;
-    static final int CRC_LENGTH = 4;
-    static final int MAX_LABEL_LENGTH = 255;
+    /** The current format version. */
+    public static final int FORMAT_VERSION = 1;
+
+    /** Bytes before the first row. */
+    public static final int HEADER_LENGTH = 64;
+
+    /** Bytes of the final checksum. */
+    public static final int CRC_LENGTH = 4;
+
+    /** Maximum bytes of a label. */
+    public static final int MAX_LABEL_LENGTH = 255;
 
     static final int FORMAT_VERSION_OFFSET = 8;
     static final int ENCODING_OFFSET = 12;

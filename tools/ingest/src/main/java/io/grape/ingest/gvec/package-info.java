@@ -1,8 +1,8 @@
 /**
- * Reader, writer and dataset converters for the {@code .gvec} format, which is specified in
+ * Reader for the {@code .gvec} format, which is specified in
  * {@link io.grape.ingest.gvec.VectorFile}.
  *
- * <p>{@code grape convert} writes these files, and the demo and benchmarks read them. All work runs on the calling
+ * <p>In a checkout, {@code grape convert} writes these files, and the demo and benchmarks read them. All work runs on the calling
  * thread.
  */
 @NullMarked

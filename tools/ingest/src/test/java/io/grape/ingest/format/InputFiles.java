@@ -1,7 +1,6 @@
 package io.grape.ingest.format;
 
-import io.grape.ingest.gvec.VectorEncoding;
-import io.grape.ingest.gvec.VectorFileWriter;
+import io.grape.ingest.gvec.VectorFiles;
 import io.jhdf.HdfFile;
 import io.jhdf.WritableHdfFile;
 import java.io.ByteArrayOutputStream;
@@ -76,16 +75,8 @@ public final class InputFiles {
         return out.toByteArray();
     }
 
-    static byte[] gvec() throws IOException {
-        Path file = Files.createTempFile("grape-input", ".gvec");
-        try (VectorFileWriter writer = VectorFileWriter.create(file, VectorEncoding.FLOAT32, List.of("a", "b"), 2)) {
-            writer.add(new float[] {1, 2});
-            writer.add(new float[] {3, 4});
-            writer.finish();
-            return Files.readAllBytes(file);
-        } finally {
-            Files.deleteIfExists(file);
-        }
+    static byte[] gvec() {
+        return VectorFiles.encode(List.of("a", "b"), new float[][] {{1, 2}, {3, 4}});
     }
 
     static byte[] hdf5() throws IOException {

@@ -29,7 +29,7 @@ class VectorFileTest {
     @BeforeEach
     void writeFile() throws IOException {
         file = directory.resolve("small.gvec");
-        write(file, VectorEncoding.FLOAT32, ROWS);
+        Files.write(file, VectorFiles.encode(List.of("eerste", "tweede \u00e9"), ROWS));
     }
 
     @Test
@@ -42,42 +42,6 @@ class VectorFileTest {
             assertThat(row(reader, 0)).containsExactly(ROWS[0]);
             assertThat(row(reader, 1)).containsExactly(ROWS[1]);
         }
-    }
-
-    @Test
-    void int16RoundTripsWithinHalfStep() throws IOException {
-        VectorFileWriter.Summary summary = write(file, VectorEncoding.INT16_SCALED, ROWS);
-        try (VectorFile reader = VectorFile.open(file)) {
-            for (int i = 0; i < ROWS.length; i++) {
-                float[] actual = row(reader, i);
-                for (int j = 0; j < actual.length; j++) {
-                    float largest = i == 0 ? 2 : 1000;
-                    assertThat(Math.abs(actual[j] - ROWS[i][j])).isLessThanOrEqualTo(largest / 32767 * 0.501f);
-                }
-            }
-        }
-        // In a row that contains 1000, the value 0.001 is quantized to zero.
-        assertThat(summary.maxError()).isBetween(0.0009, 0.0011);
-    }
-
-    @Test
-    void int16PreservesZeroRow() throws IOException {
-        write(file, VectorEncoding.INT16_SCALED, new float[][] {{0, 0, 0}, {0, 0, 1}});
-        try (VectorFile reader = VectorFile.open(file)) {
-            assertThat(row(reader, 0)).containsExactly(0, 0, 0);
-        }
-    }
-
-    @Test
-    void uint8RoundTripsBytesAndRejectsOtherValues() throws IOException {
-        write(file, VectorEncoding.UINT8, new float[][] {{0, 128, 255}, {1, 2, 3}});
-        try (VectorFile reader = VectorFile.open(file)) {
-            assertThat(row(reader, 0)).containsExactly(0, 128, 255);
-        }
-        assertThatThrownBy(() -> write(file, VectorEncoding.UINT8, new float[][] {{0, 1.5f, 2}, {1, 2, 3}}))
-                .hasMessageContaining("1.5");
-        assertThatThrownBy(() -> write(file, VectorEncoding.UINT8, new float[][] {{0, 256, 2}, {1, 2, 3}}))
-                .hasMessageContaining("256");
     }
 
     @Test
@@ -158,31 +122,6 @@ class VectorFileTest {
         }
     }
 
-    @Test
-    void closeDeletesUnfinishedFile() throws IOException {
-        Path target = directory.resolve("unfinished.gvec");
-        try (VectorFileWriter writer =
-                VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("one", "two"), 3)) {
-            writer.add(ROWS[0]);
-            assertThatThrownBy(writer::finish).hasMessageContaining("expected 2 rows, got 1");
-            assertThatThrownBy(() -> writer.add(new float[2])).hasMessageContaining("2 dimensions");
-        }
-        try (var files = Files.list(directory)) {
-            assertThat(files).containsExactly(file);
-        }
-    }
-
-    @Test
-    void writerRejectsInvalidLabelsAndDimension() {
-        Path target = directory.resolve("refused.gvec");
-        assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of(), 3))
-                .hasMessageContaining("0 labels");
-        assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("one"), 65_537))
-                .hasMessageContaining("65537");
-        assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("x".repeat(256)), 3))
-                .hasMessageContaining("256");
-    }
-
     private void assertCorrupt(String description) {
         assertThatThrownBy(() -> VectorFile.open(file))
                 .as(description)
@@ -206,16 +145,5 @@ class VectorFileTest {
         float[] target = new float[file.dimension()];
         file.vector(row, target);
         return target;
-    }
-
-    private static VectorFileWriter.Summary write(Path file, VectorEncoding encoding, float[][] rows)
-            throws IOException {
-        try (VectorFileWriter writer =
-                VectorFileWriter.create(file, encoding, List.of("eerste", "tweede \u00e9"), rows[0].length)) {
-            for (float[] row : rows) {
-                writer.add(row);
-            }
-            return writer.finish();
-        }
     }
 }

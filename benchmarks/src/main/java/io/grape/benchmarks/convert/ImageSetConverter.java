@@ -1,7 +1,9 @@
-package io.grape.ingest.gvec;
+package io.grape.benchmarks.convert;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.ingest.gvec.VectorEncoding;
+import io.grape.ingest.gvec.VectorFile;
 import io.grape.model.Vector;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,7 @@
-package io.grape.ingest.gvec;
+package io.grape.benchmarks.convert;
 
+import io.grape.ingest.gvec.VectorEncoding;
+import io.grape.ingest.gvec.VectorFile;
 import io.grape.model.Vector;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -86,7 +88,11 @@ public final class VectorFileWriter implements AutoCloseable {
             flush();
         }
         int offset = buffer.position();
-        encoding.encode(row, buffer);
+        switch (encoding) {
+            case FLOAT32 -> putFloats(row);
+            case INT16_SCALED -> putScaledShorts(row);
+            case UINT8 -> putBytes(row);
+        }
         encoding.decode(bufferSegment, offset, decodedRow);
         for (int i = 0; i < row.length; i++) {
             double error = Math.abs((double) row[i] - decodedRow[i]);
@@ -118,6 +124,35 @@ public final class VectorFileWriter implements AutoCloseable {
     public void close() throws IOException {
         channel.close();
         Files.deleteIfExists(tempFile);
+    }
+
+    private void putFloats(float[] row) {
+        for (float component : row) {
+            buffer.putFloat(component);
+        }
+    }
+
+    private void putScaledShorts(float[] row) {
+        float maxMagnitude = 0;
+        for (float component : row) {
+            maxMagnitude = Math.max(maxMagnitude, Math.abs(component));
+        }
+        float scale = maxMagnitude / Short.MAX_VALUE;
+        buffer.putFloat(scale);
+        for (float component : row) {
+            long step = scale == 0 ? 0 : Math.round((double) component / scale);
+            buffer.putShort((short) Math.clamp(step, -Short.MAX_VALUE, Short.MAX_VALUE));
+        }
+    }
+
+    private void putBytes(float[] row) {
+        for (float component : row) {
+            int value = (int) component;
+            if (value != component || value < 0 || value > 255) {
+                throw new IllegalArgumentException("UINT8 requires integers from 0 to 255, got " + component);
+            }
+            buffer.put((byte) value);
+        }
     }
 
     private void putHeader() {

@@ -1,4 +1,4 @@
-package io.grape.ingest.gvec;
+package io.grape.benchmarks.convert;
 
 import java.nio.file.Path;
 import java.util.Locale;

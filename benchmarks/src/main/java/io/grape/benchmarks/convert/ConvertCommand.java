@@ -1,9 +1,12 @@
-package io.grape.cli;
+package io.grape.benchmarks.convert;
 
-import io.grape.ingest.gvec.ImageSetConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import io.grape.cli.OptionRules;
+import io.grape.cli.ExitCode;
+import io.grape.ingest.gvec.VectorFile;
 import io.grape.ingest.gvec.VectorEncoding;
-import io.grape.ingest.gvec.WordSetConverter;
-import io.grape.ingest.gvec.WordSetConverter.Selection;
+import io.grape.benchmarks.convert.WordSetConverter.Selection;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -19,7 +22,11 @@ import picocli.CommandLine.Parameters;
         name = "convert",
         mixinStandardHelpOptions = true,
         description = "Converts public datasets to the .gvec vector format.")
-final class ConvertCommand extends BaseCommand implements Runnable {
+@SuppressWarnings("NullAway.Init") // injected by picocli
+public final class ConvertCommand implements Runnable {
+@Spec
+private CommandSpec spec;
+
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: words or images");
@@ -47,7 +54,7 @@ final class ConvertCommand extends BaseCommand implements Runnable {
         OptionRules.of(spec.commandLine().getParseResult().subcommand().commandSpec())
                 .positive("--limit");
         String summary = WordSetConverter.convert(source, target, encoding, new Selection(plain, limit));
-        out().println(summary);
+        spec.commandLine().getOut().println(summary);
         return ExitCode.OK;
     }
 
@@ -59,7 +66,7 @@ final class ConvertCommand extends BaseCommand implements Runnable {
             @Parameters(paramLabel = "LABELS", description = "IDX1 label file") Path labels,
             @Parameters(paramLabel = "TARGET", description = "Output .gvec file") Path target)
             throws IOException {
-        out().println(ImageSetConverter.convert(images, labels, target));
+        spec.commandLine().getOut().println(ImageSetConverter.convert(images, labels, target));
         return ExitCode.OK;
     }
 }

@@ -1,11 +1,13 @@
-package io.grape.ingest.gvec;
+package io.grape.benchmarks.convert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.benchmarks.convert.WordSetConverter.Selection;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.ingest.gvec.WordSetConverter.Selection;
+import io.grape.ingest.gvec.VectorEncoding;
+import io.grape.ingest.gvec.VectorFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,10 @@
-package io.grape.ingest.gvec;
+package io.grape.benchmarks.convert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
+import io.grape.ingest.gvec.VectorFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
