@@ -21,7 +21,7 @@ import java.util.Set;
  * earlier run. Glosses are deduplicated and shuffled with a fixed seed, so any prefix of the output is a random
  * sample.
  *
- * <p>{@code grape bench embed} runs this class from source to keep its 200 MB of dependencies out of the build.
+ * <p>{@code grape convert glosses} runs this class from source to keep its 200 MB of dependencies out of the build.
  */
 final class EmbedGlosses {
     private static final int DIMENSION = 384;

@@ -25,7 +25,9 @@ import picocli.CommandLine.Spec;
             "Injects faults into real node processes while clients read and write, then checks that"
                     + " no acknowledged write was lost and that the history is linearizable.",
             "The seed determines the fault schedule, but not how faults interleave with requests."
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = "  grape chaos --seed 7 --minutes 5")
 final class ChaosCommand implements Callable<Integer> {
     private static final int EXIT_VIOLATION = 1;
 

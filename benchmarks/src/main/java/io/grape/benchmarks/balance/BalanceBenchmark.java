@@ -28,7 +28,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "balance",
-        description = "Compares points, requests, journal bytes and CPU time across nodes under load.")
+        description = "Compares points, requests, journal bytes and CPU time across nodes under load.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench balance --nodes 3")
 public final class BalanceBenchmark extends ClusterBenchmark {
     private static final int REPLICAS = 3;
     private static final int DIMENSION = 100;

@@ -30,7 +30,11 @@ import picocli.CommandLine.Option;
  * Measures what a linearizable search costs the whole cluster, with and without a shard key. Nodes that share a machine
  * cannot show how throughput grows with their number, but their CPU time and messages per search bound it.
  */
-@Command(name = "search-cost", description = "Reports server CPU and messages per search, with and without shard keys.")
+@Command(
+        name = "search-cost",
+        description = "Reports server CPU and messages per search, with and without shard keys.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench search-cost --nodes 1,3")
 public final class SearchCostBenchmark extends ClusterBenchmark {
     private static final int REPLICAS = 3;
     private static final int DIMENSION = 100;

@@ -41,7 +41,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "capacity",
-        description = "Measures disk, memory and CPU time per point, and searches with the full vectors evicted.")
+        description = "Measures disk, memory and CPU time per point, and searches with the full vectors evicted.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench capacity --dimension 96 --minutes 45")
 public final class CapacityBenchmark extends ClusterBenchmark {
     private static final int NODE = 1;
     private static final String COLLECTION = "points";

@@ -19,7 +19,9 @@ import picocli.CommandLine.ParameterException;
 /** {@code grape bench all}: runs every benchmark in sequence and prints a summary table. */
 @Command(
         name = "all",
-        description = "Runs every benchmark. Without --quick, this takes hours and needs bin/fetch-data.")
+        description = "Runs every benchmark. Without --quick, this takes hours and needs bin/fetch-data.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench all --quick")
 final class AllCommand extends BenchmarkCommand {
     /** Selects small inputs for the benchmarks whose {@code --quick} only shortens the measurement. */
     private static final Map<String, List<String>> QUICK_ARGUMENTS = Map.of(
@@ -28,9 +30,7 @@ final class AllCommand extends BenchmarkCommand {
             "replication",
             List.of("--policies=force"),
             "vectors",
-            List.of("--set=random-32", "--rows=3000", "--peers=lucene,jvector"),
-            "filtered",
-            List.of("--set=random-32", "--rows=3000"));
+            List.of("--set=random-32", "--rows=3000", "--peers=lucene,jvector"));
 
     @Option(names = "--without", split = ",", paramLabel = "NAME", description = "Benchmarks to skip.")
     private List<String> excluded = List.of();

@@ -5,16 +5,12 @@ import io.grape.benchmarks.balance.SearchCostBenchmark;
 import io.grape.benchmarks.capacity.CapacityBenchmark;
 import io.grape.benchmarks.failover.FailoverBenchmark;
 import io.grape.benchmarks.harness.CommonOptions;
-import io.grape.benchmarks.ingest.IngestBenchmark;
-import io.grape.benchmarks.memory.MemoryBenchmark;
 import io.grape.benchmarks.queries.QueriesBenchmark;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
 import io.grape.benchmarks.scaleout.ScaleOutBenchmark;
-import io.grape.benchmarks.snapshotinstall.SnapshotInstallBenchmark;
 import io.grape.benchmarks.soak.SoakBenchmark;
 import io.grape.benchmarks.stores.StoresBenchmark;
 import io.grape.benchmarks.streaming.StreamingBenchmark;
-import io.grape.benchmarks.system.IsolationBenchmark;
 import io.grape.benchmarks.system.SystemBenchmark;
 import io.grape.benchmarks.text.Bm25Benchmark;
 import io.grape.benchmarks.vectors.VectorsBenchmark;
@@ -32,22 +28,18 @@ import picocli.CommandLine.Command;
             Bm25Benchmark.class,
             CapacityBenchmark.class,
             CompareCommand.class,
-            EmbedCommand.class,
             FailoverBenchmark.class,
-            FilteredCommand.class,
-            IngestBenchmark.class,
-            IsolationBenchmark.class,
-            MemoryBenchmark.class,
             MicroCommand.class,
             QueriesBenchmark.class,
             ReplicationBenchmark.class,
             ScaleOutBenchmark.class,
-            SnapshotInstallBenchmark.class,
             SoakBenchmark.class,
             StoresBenchmark.class,
             StreamingBenchmark.class,
             SystemBenchmark.class,
             VectorsBenchmark.class
         },
-        description = "Benchmarks Grape against other systems and writes tables, JSON results and charts.")
+        description = "Benchmarks Grape against other systems and writes tables, JSON results and charts.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  grape bench all --quick", "  grape bench vectors --svg charts"})
 final class BenchCommand extends CommonOptions {}

@@ -17,7 +17,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        description = "Compares two runs of a benchmark, showing each result's ratio and the noise between rounds.")
+        description = "Compares two runs of a benchmark, showing each result's ratio and the noise between rounds.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench compare old.json new.json --fail-over 1.2")
 final class CompareCommand implements Callable<Integer> {
     private static final int EXIT_REGRESSION = 1;
 

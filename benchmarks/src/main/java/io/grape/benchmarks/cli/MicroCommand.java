@@ -10,7 +10,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** The {@code grape bench micro} command. */
-@Command(name = "micro", description = "Runs JMH microbenchmarks and reports bytes allocated per operation.")
+@Command(
+        name = "micro",
+        description = "Runs JMH microbenchmarks and reports bytes allocated per operation.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench micro Router Codec --quick")
 final class MicroCommand extends BenchmarkCommand {
     @Parameters(paramLabel = "PATTERN", description = "Regular expressions for Class.method; none selects all.")
     private List<String> patterns = List.of();

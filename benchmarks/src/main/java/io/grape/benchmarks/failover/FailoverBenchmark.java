@@ -33,7 +33,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "failover",
-        description = "Measures election time and write downtime after a leader failure, and follower catch-up time.")
+        description = "Measures election time and write downtime after a leader failure, and follower catch-up time.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench failover --times 20")
 public final class FailoverBenchmark extends ClusterBenchmark {
     private static final int NODES = 3;
     private static final int DIMENSION = 16;

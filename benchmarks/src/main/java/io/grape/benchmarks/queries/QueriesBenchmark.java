@@ -21,7 +21,9 @@ import picocli.CommandLine.ParameterException;
  */
 @Command(
         name = "queries",
-        description = "Measures the latency and rows read of each kind of REST request at two collection sizes.")
+        description = "Measures the latency and rows read of each kind of REST request at two collection sizes.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  grape bench queries --quick", "  grape bench queries"})
 public final class QueriesBenchmark extends ClusterBenchmark {
     private static final String NO_AUTOMATIC_INDEXES = "payload-index:\n  max-automatic: 0";
     private static final int DIMENSION = 100;

@@ -32,7 +32,9 @@ import picocli.CommandLine.ParameterException;
  */
 @Command(
         name = "replication",
-        description = "Compares commit latency and throughput on three nodes with Aeron Cluster.")
+        description = "Compares commit latency and throughput on three nodes with Aeron Cluster.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench replication --no-peers --quick")
 public final class ReplicationBenchmark extends ClusterBenchmark {
     static final int MEMBERS = 3;
 

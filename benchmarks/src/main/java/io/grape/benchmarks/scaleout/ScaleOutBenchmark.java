@@ -40,7 +40,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "scale-out",
-        description = "Measures latency and transfer rates while scaling from three nodes to five and back.")
+        description = "Measures latency and transfer rates while scaling from three nodes to five and back.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench scale-out --points 60000 --searches 100")
 public final class ScaleOutBenchmark extends ClusterBenchmark {
     private static final int INITIAL_NODES = 3;
     private static final int ADDED_NODES = 2;

@@ -22,7 +22,9 @@ import picocli.CommandLine.Option;
         description = {
             "Runs mixed load on three nodes and checks for leaks of memory, threads, files and sessions.",
             "Exits with code 1 if resource growth exceeds the printed threshold or an unexpected error occurs."
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench soak --minutes 20 --svg charts")
 public final class SoakBenchmark extends ClusterBenchmark {
     /**
      * Checkpoint interval in entries, per minute of run time. Short runs need frequent checkpoints, because the files

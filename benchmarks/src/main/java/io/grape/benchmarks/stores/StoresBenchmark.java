@@ -25,7 +25,9 @@ import picocli.CommandLine.Option;
         description = {
             "Compares loading and search through Grape's APIs with Redis and pgvector, at equal recall.",
             "PostgreSQL and Redis are skipped if they are not found."
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench stores --no-peers --quick")
 public final class StoresBenchmark extends ClusterBenchmark {
     private static final int WARM_UP_ROWS = 50_000;
 

@@ -32,7 +32,9 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Plots search latency, recall, CPU and disk use from a cold start, while points are overwritten or deleted.",
             "Redis, PostgreSQL and OpenSearch are skipped if they are not found."
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  grape bench streaming --quick", "  grape bench streaming --systems grape,redis"})
 public final class StreamingBenchmark extends ClusterBenchmark {
     private static final int CHURN_PHASES = 3;
     private static final int SAMPLES_PER_PHASE = 5;

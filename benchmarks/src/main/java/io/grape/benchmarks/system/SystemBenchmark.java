@@ -28,7 +28,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures ingestion and search on three Grape replicas and compares them with Lucene in a single process. */
-@Command(name = "system", description = "Compares ingestion and search on three replicas with single-process Lucene.")
+@Command(
+        name = "system",
+        description = "Compares ingestion and search on three replicas with single-process Lucene.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench system --no-peers --quick")
 public final class SystemBenchmark extends ClusterBenchmark {
     private static final String RATE = "points/s or searches/s";
 

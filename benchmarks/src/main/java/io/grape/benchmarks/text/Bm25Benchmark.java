@@ -22,7 +22,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code grape bench bm25}: both engines index the same seeded texts, and take turns at the same queries. */
-@Command(name = "bm25", description = "Compares BM25 search with Lucene's top-k search.")
+@Command(
+        name = "bm25",
+        description = "Compares BM25 search with Lucene's top-k search.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench bm25 --texts 200000")
 public final class Bm25Benchmark extends BenchmarkCommand {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final int VOCABULARY = 100_000;

@@ -4,6 +4,7 @@ import io.grape.benchmarks.harness.BenchmarkCommand;
 import io.grape.benchmarks.harness.Datasets;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.cli.OptionRules;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -13,7 +14,9 @@ import picocli.CommandLine.Option;
 /** Prepares datasets, builds the index of each library and measures its searches. */
 @Command(
         name = "vectors",
-        description = "Compares Grape's index with Lucene, JVector, hnswlib and usearch at equal recall.")
+        description = "Compares Grape's index with Lucene, JVector, hnswlib and usearch at equal recall.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape bench vectors --quick")
 public final class VectorsBenchmark extends BenchmarkCommand {
 
     @Option(
@@ -35,6 +38,12 @@ public final class VectorsBenchmark extends BenchmarkCommand {
                     "BUILD rebuilds every index; SEARCH uses existing ones; ALL builds missing ones and searches.")
     private Phase phase = Phase.ALL;
 
+    @Option(
+            names = "--filtered",
+            description =
+                    "Instead compare filtered search with Lucene and an exact scan, and measure payload indexing.")
+    private boolean filtered;
+
     @Mixin
     private Datasets datasets;
 
@@ -45,22 +54,37 @@ public final class VectorsBenchmark extends BenchmarkCommand {
     }
 
     @Override
+    protected void validate(OptionRules rules) {
+        rules.excludes("--filtered", "--peers", "--phase");
+    }
+
+    @Override
     protected void run() throws IOException {
         for (String name : datasetNames) {
             VectorSet set = datasets.prepare(name, maxRows);
-            List<IndexEngine> engines = new Drivers(Datasets.CHECKOUT, datasets.workDirectory(), out()).find(peers);
-            VectorsComparison comparison = new VectorsComparison(set, engines, out(), common.isQuick());
-            if (phase != Phase.SEARCH) {
-                comparison.build(phase == Phase.BUILD);
+            if (filtered) {
+                List<Report> reports = FilteredBenchmark.run(set, common.isQuick());
+                publish(reports.getFirst(), "filtered-" + name);
+                publish(reports.getLast(), "filtered-ingest-" + name);
+            } else {
+                compareIndexes(set);
             }
-            if (phase != Phase.BUILD) {
-                VectorsResult result = comparison.search();
-                List<Report> reports = result.reports();
-                for (int i = 0; i < reports.size(); i++) {
-                    publish(reports.get(i), "vectors-" + result.name() + "-" + i);
-                }
-                publish(SearchScaling.measure(set, common.isQuick()), "vectors-" + result.name() + "-threads");
+        }
+    }
+
+    private void compareIndexes(VectorSet set) throws IOException {
+        List<IndexEngine> engines = new Drivers(Datasets.CHECKOUT, datasets.workDirectory(), out()).find(peers);
+        VectorsComparison comparison = new VectorsComparison(set, engines, out(), common.isQuick());
+        if (phase != Phase.SEARCH) {
+            comparison.build(phase == Phase.BUILD);
+        }
+        if (phase != Phase.BUILD) {
+            VectorsResult result = comparison.search();
+            List<Report> reports = result.reports();
+            for (int i = 0; i < reports.size(); i++) {
+                publish(reports.get(i), "vectors-" + result.name() + "-" + i);
             }
+            publish(SearchScaling.measure(set, common.isQuick()), "vectors-" + result.name() + "-threads");
         }
     }
 }

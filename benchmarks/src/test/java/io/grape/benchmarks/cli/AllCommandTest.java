@@ -29,6 +29,6 @@ class AllCommandTest {
         assertThat(bench.getSubcommands().values())
                 .extracting(CommandLine::getCommandName)
                 .filteredOn(name -> !AllCommand.benchmarkNames().contains(name))
-                .containsExactlyInAnyOrder("all", "compare", "embed");
+                .containsExactlyInAnyOrder("all", "compare");
     }
 }

@@ -19,7 +19,7 @@ class BenchOptionsTest {
             stores --no-peers --redis bin | --redis has no effect with --no-peers
             streaming --rows 5            | --rows must be at least 100
             search-under-ingest --rate 0  | --rate must be greater than 0
-            embed --quick                 | --quick has no effect
+            vectors --filtered --peers x  | --peers has no effect with --filtered
             all --without sock            | unknown benchmark 'sock'
             """)
     void rejectsOptionThatCannotTakeEffect(String line, String message) {

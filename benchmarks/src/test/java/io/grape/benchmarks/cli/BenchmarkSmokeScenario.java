@@ -63,13 +63,6 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
-    void pausedFollowerInstallsSnapshot() throws Exception {
-        CommandResult result = bench("snapshot-install --quick --payload-bytes 16000 --dir DIR");
-
-        assertThat(result.output()).containsPattern("snapshot\\W+[1-9][0-9.]* MiB in");
-    }
-
-    @Test
     void searchWithAKeyTakesFewerRequests() throws Exception {
         CommandResult result = bench("search-cost --quick --dir DIR");
 
@@ -112,13 +105,6 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
-    void isolationServesBothClients() throws Exception {
-        CommandResult result = bench("isolation --quick --dir DIR --work WORK");
-        assertThat(result.tableValue("beside exact batches", "exact queries/s")).isPositive();
-        assertThat(result.tableValue("beside exact batches", "failed")).isZero();
-    }
-
-    @Test
     void bm25ScoresAgreeWithLucene() throws Exception {
         assertThat(bench("bm25 --quick --work WORK").tableValue("4 words", "ratio"))
                 .isPositive()
@@ -127,7 +113,7 @@ class BenchmarkSmokeScenario {
 
     @Test
     void filteredReachesRecallWithEveryEngine() throws Exception {
-        CommandResult result = bench("filtered --quick --set random-8 --rows 256 --work WORK");
+        CommandResult result = bench("vectors --filtered --quick --set random-8 --rows 256 --work WORK");
 
         for (String row : List.of("random 0.01", "random 99", "without nearest 50")) {
             assertThat(result.tableValue(row, "default recall")).as(row).isBetween(0.95, 1.0);
@@ -180,13 +166,6 @@ class BenchmarkSmokeScenario {
         }
     }
 
-    @Test
-    void memoryReportsAllocationRate() throws Exception {
-        CommandResult result = bench("memory --quick --dir DIR");
-
-        assertThat(result.tableValue("node 3", "allocated KiB/s")).isPositive();
-    }
-
     /** Resource usage may still be growing in such a short run, so either result is accepted. */
     @Test
     void soakHasNoUnexpectedErrorsAndExitCodeMatchesResult() throws Exception {
@@ -216,17 +195,16 @@ class BenchmarkSmokeScenario {
     }
 
     @Test
-    void allRunsOnlyIngestWhenTheOthersAreExcluded() throws Exception {
+    void allRunsOnlyBalanceWhenTheOthersAreExcluded() throws Exception {
         List<String> excluded = AllCommand.benchmarkNames().stream()
-                .filter(name -> !name.equals("ingest"))
+                .filter(name -> !name.equals("balance"))
                 .toList();
 
         CommandResult result = bench("all --quick --dir DIR --without " + String.join(",", excluded));
 
         assertThat(result.output()).containsOnlyOnce("# bench ");
-        assertThat(result.tableValue("ingest", "failed")).isZero();
-        assertThat(result.tableValue("one node", "points/s")).isPositive();
-        assertThat(result.tableValue("3 nodes", "points/s")).isPositive();
+        assertThat(result.tableValue("balance", "failed")).isZero();
+        assertThat(result.tableValue("points", "node 3")).isPositive();
     }
 
     private CommandResult bench(String arguments) throws Exception {

@@ -62,37 +62,7 @@ final class HelpExamples {
                             "grape recover /var/lib/grape.old --data /var/lib/grape --node 1")),
             Map.entry("grape keys add", List.of("grape keys add reader --role read --file keys.yaml > reader.key")),
             Map.entry("grape keys list", List.of("grape keys list --file keys.yaml --json")),
-            Map.entry("grape keys remove", List.of("grape keys remove reader --file keys.yaml")),
-            Map.entry("grape convert", List.of("grape convert words words.json words.gvec --limit 20000")),
-            Map.entry("grape convert words", List.of("grape convert words words.json words.gvec --limit 20000")),
-            Map.entry("grape convert images", List.of("grape convert images images.idx3 labels.idx1 images.gvec")),
-            Map.entry("grape simulate", List.of("grape simulate --seeds 100", "grape simulate --seed 42")),
-            Map.entry("grape chaos", List.of("grape chaos --seed 7 --minutes 5")),
-            Map.entry("grape bench", List.of("grape bench all --quick", "grape bench vectors --svg charts")),
-            Map.entry("grape bench micro", List.of("grape bench micro Router Codec --quick")),
-            Map.entry(
-                    "grape bench streaming",
-                    List.of("grape bench streaming --quick", "grape bench streaming --systems grape,redis")),
-            Map.entry("grape bench bm25", List.of("grape bench bm25 --texts 200000")),
-            Map.entry("grape bench filtered", List.of("grape bench filtered --set glove-100,minilm-384")),
-            Map.entry("grape bench isolation", List.of("grape bench isolation --quick", "grape bench isolation")),
-            Map.entry("grape bench compare", List.of("grape bench compare old.json new.json --fail-over 1.2")),
-            Map.entry("grape bench capacity", List.of("grape bench capacity --dimension 96 --minutes 45")),
-            Map.entry("grape bench ingest", List.of("grape bench ingest --points 330000 --rounds 3")),
-            Map.entry("grape bench soak", List.of("grape bench soak --minutes 20 --svg charts")),
-            Map.entry("grape bench all", List.of("grape bench all --quick")),
-            Map.entry("grape bench failover", List.of("grape bench failover --times 20")),
-            Map.entry("grape bench scale-out", List.of("grape bench scale-out --points 60000 --searches 100")),
-            Map.entry("grape bench search-cost", List.of("grape bench search-cost --nodes 1,3")),
-            Map.entry("grape bench balance", List.of("grape bench balance --nodes 3")),
-            Map.entry("grape bench memory", List.of("grape bench memory --minutes 10")),
-            Map.entry("grape bench system", List.of("grape bench system --no-peers --quick")),
-            Map.entry("grape bench stores", List.of("grape bench stores --no-peers --quick")),
-            Map.entry("grape bench embed", List.of("grape bench embed --rows 1000")),
-            Map.entry("grape bench queries", List.of("grape bench queries --quick", "grape bench queries")),
-            Map.entry("grape bench snapshot-install", List.of("grape bench snapshot-install --size-mib 64 --rate 200")),
-            Map.entry("grape bench replication", List.of("grape bench replication --no-peers --quick")),
-            Map.entry("grape bench vectors", List.of("grape bench vectors --quick")));
+            Map.entry("grape keys remove", List.of("grape keys remove reader --file keys.yaml")));
 
     private HelpExamples() {}
 

@@ -29,7 +29,9 @@ import picocli.CommandLine.Spec;
                     + "fault script and the most recent events, and exits with code 1.",
             "Each seed chooses its own nodes, groups, joins and moves. Setting any of these options fixes the "
                     + "cluster instead, with the stated defaults for the others."
-        })
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {"  grape simulate --seeds 100", "  grape simulate --seed 42"})
 final class SimulateCommand implements Callable<Integer> {
     private static final List<String> CLUSTER_OPTIONS = List.of(
             "--nodes",

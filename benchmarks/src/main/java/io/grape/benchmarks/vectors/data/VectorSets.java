@@ -64,7 +64,7 @@ public final class VectorSets {
             case "glove-100", "glove-100-dot" ->
                 glove(name, require(dataDir.resolve("glove.gvec"), "bin/fetch-data"), workDir, maxRows);
             case "minilm-384" ->
-                glosses(name, require(workDir.resolve(GLOSSES_FILE), "grape bench embed"), workDir, maxRows);
+                glosses(name, require(workDir.resolve(GLOSSES_FILE), "grape convert glosses"), workDir, maxRows);
             case "mnist-784" ->
                 images(
                         name,

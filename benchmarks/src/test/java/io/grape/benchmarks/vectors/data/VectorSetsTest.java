@@ -3,9 +3,9 @@ package io.grape.benchmarks.vectors.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.benchmarks.convert.VectorFileWriter;
 import io.grape.codecs.GrapeException;
 import io.grape.ingest.gvec.VectorEncoding;
-import io.grape.benchmarks.convert.VectorFileWriter;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ class VectorSetsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"glove-100, bin/fetch-data", "mnist-784, bin/fetch-data", "minilm-384, grape bench embed"})
+    @CsvSource({"glove-100, bin/fetch-data", "mnist-784, bin/fetch-data", "minilm-384, grape convert glosses"})
     void missingSourceFileErrorNamesCommandToRun(String name, String command) {
         assertThatThrownBy(() -> VectorSets.prepare(name, directory, directory, 1_000))
                 .isInstanceOf(NoSuchFileException.class)

@@ -1,8 +1,7 @@
-package io.grape.benchmarks.cli;
+package io.grape.benchmarks.convert;
 
 import io.grape.benchmarks.harness.Datasets;
 import io.grape.benchmarks.vectors.data.GlossEmbedding;
-import io.grape.cli.OptionRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -11,11 +10,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code grape bench embed}: generates the minilm-384 dataset. */
+/** {@code grape convert glosses}: generates the minilm-384 dataset. */
 @Command(
-        name = "embed",
+        name = "glosses",
         mixinStandardHelpOptions = true,
-        description = "Generates the minilm-384 dataset by embedding WordNet glosses. Resumes an interrupted run.")
+        description = "Generates the minilm-384 dataset by embedding WordNet glosses. Resumes an interrupted run.",
+        footerHeading = "%nExamples:%n",
+        footer = "  grape convert glosses --rows 1000")
 @SuppressWarnings("NullAway.Init") // injected by picocli
 final class EmbedCommand implements Callable<Integer> {
     @Spec
@@ -36,7 +37,6 @@ final class EmbedCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        OptionRules.of(spec).noEffectIf(true, "on this command", "--quick", "--out", "--svg");
 
         Path file = GlossEmbedding.run(Datasets.CHECKOUT, workDirectory, rows);
         spec.commandLine().getOut().println("written to " + file);

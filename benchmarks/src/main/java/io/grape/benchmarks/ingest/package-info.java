@@ -1,5 +1,0 @@
-/** Measures the file import rate. */
-@NullMarked
-package io.grape.benchmarks.ingest;
-
-import org.jspecify.annotations.NullMarked;
