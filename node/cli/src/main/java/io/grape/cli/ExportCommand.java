@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.progress.ProgressLine;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.ingest.Export;

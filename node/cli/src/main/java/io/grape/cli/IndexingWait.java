@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.progress.ProgressLine;
 import io.grape.client.collection.CollectionInfo;
 import java.time.Duration;
 import java.util.Locale;

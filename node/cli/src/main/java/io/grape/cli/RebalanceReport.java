@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.progress.ProgressLine;
 import io.grape.client.admin.Rebalance;
 import io.grape.client.admin.Rebalance.Move;
 import io.grape.model.json.ShardKeyCodec;
@@ -13,7 +14,6 @@ import tools.jackson.core.JsonGenerator;
 
 /** Renders a rebalance plan and its progress as text or JSON. */
 final class RebalanceReport {
-    private static final int BAR_WIDTH = 30;
     private static final int MAX_LINES = 20;
     private static final double MIB = 1 << 20;
 
@@ -90,9 +90,8 @@ final class RebalanceReport {
     }
 
     static String progressBar(long done, long total) {
-        int filled = total <= 0 ? 0 : Math.clamp(done * BAR_WIDTH / total, 0, BAR_WIDTH);
         int percent = total <= 0 ? 0 : Math.clamp(done * 100 / total, 0, 100);
-        return String.format(Locale.ROOT, "[%s%s] %3d %%", "#".repeat(filled), ".".repeat(BAR_WIDTH - filled), percent);
+        return String.format(Locale.ROOT, "%s %3d %%", ProgressLine.bar(percent / 100.0), percent);
     }
 
     static String formatDuration(Duration duration) {

@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.progress.ProgressLine;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.ReplicaPlacement;
 import io.grape.codecs.sbe.ReplicaRole;
@@ -14,7 +15,6 @@ import java.util.stream.Collectors;
 
 /** Prints replica placement and tracks the progress of replica moves. */
 final class ReplicaProgress {
-    private static final int BAR_WIDTH = 30;
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private ReplicaProgress() {}
@@ -116,12 +116,10 @@ final class ReplicaProgress {
             int remaining = remainingWork.applyAsInt(placement);
             total = Math.max(total, remaining);
             if (remaining != lastPrinted) {
-                int filled = BAR_WIDTH * (total - remaining) / total;
                 out.printf(
                         Locale.ROOT,
-                        "[%s%s] %d of %d moved%n",
-                        "#".repeat(filled),
-                        "-".repeat(BAR_WIDTH - filled),
+                        "%s %d of %d moved%n",
+                        ProgressLine.bar((double) (total - remaining) / total),
                         total - remaining,
                         total);
                 out.flush();

@@ -8,6 +8,7 @@ import io.grape.backup.Backup;
 import io.grape.backup.BackupInfo;
 import io.grape.backup.BackupRepository;
 import io.grape.backup.Restore;
+import io.grape.cli.progress.ProgressLine;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;

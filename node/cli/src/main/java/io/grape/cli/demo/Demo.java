@@ -137,8 +137,7 @@ public final class Demo {
         out.step(2, "Load word vectors");
         CollectionInfo collection = client.createCollection(WORDS_COLLECTION, words.dimension(), Metric.COSINE)
                 .info();
-        WordLoader.Result ingest =
-                new WordLoader(client, words).load(collection, out.progress("loaded", words.count()));
+        WordLoader.Result ingest = new WordLoader(client, words).load(collection, out.progress());
         out.line(
                 "%,d points acknowledged, %,.0f points/s",
                 ingest.acknowledged().cardinality(), ingest.pointsPerSecond());

@@ -1,5 +1,6 @@
 package io.grape.cli.demo;
 
+import io.grape.cli.progress.ProgressLine;
 import java.io.PrintWriter;
 import java.util.Locale;
 
@@ -23,7 +24,7 @@ final class DemoOutput {
         writer.flush();
     }
 
-    ProgressBar progress(String label, long total) {
-        return new ProgressBar(writer, label, total, terminal);
+    ProgressLine progress() {
+        return new ProgressLine(writer, terminal, System.nanoTime());
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.cli.demo;
 
+import io.grape.cli.progress.ProgressLine;
 import io.grape.client.BatchIngestor;
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
@@ -46,16 +47,17 @@ public final class WordLoader {
      *
      * @throws GrapeException the first failure, if any batch failed
      */
-    Result load(CollectionInfo collection, ProgressBar progress) {
+    Result load(CollectionInfo collection, ProgressLine progress) {
         AckTracker tracker = new AckTracker();
         long startNs = System.nanoTime();
         try (BatchIngestor ingestor = new BatchIngestor(client, collection, BATCH_POINTS, BATCHES_IN_FLIGHT, tracker)) {
             for (int id = 0; id < words.count(); id++) {
                 ingestor.add(id, words.vector(id), words.payload(id));
-                progress.update(ingestor.acknowledged());
+                long loaded = ingestor.acknowledged();
+                progress.onProgress((double) loaded / words.count(), loaded, 0);
             }
             ingestor.flush();
-            progress.update(ingestor.acknowledged());
+            progress.complete(ingestor.acknowledged());
         }
         long elapsedNs = System.nanoTime() - startNs;
         GrapeException failure = tracker.failure.get();

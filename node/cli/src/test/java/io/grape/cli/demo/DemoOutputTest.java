@@ -15,36 +15,6 @@ class DemoOutputTest {
     private final StringWriter output = new StringWriter();
 
     @Test
-    void printsProgressEveryQuarterWithoutTerminal() {
-        ProgressBar progress = new DemoOutput(new PrintWriter(output), false).progress("loaded", 20_000);
-        for (int done = 0; done <= 20_000; done += 100) {
-            progress.update(done);
-        }
-        assertThat(output.toString().lines())
-                .containsExactly(
-                        "   loaded: 5,000 of 20,000",
-                        "   loaded: 10,000 of 20,000",
-                        "   loaded: 15,000 of 20,000",
-                        "   loaded: 20,000 of 20,000");
-    }
-
-    @Test
-    void redrawsProgressBarOnTerminal() {
-        ProgressBar progress = new DemoOutput(new PrintWriter(output), true).progress("loaded", 200);
-        progress.update(0);
-        progress.update(100);
-        progress.update(100);
-        progress.update(200);
-        progress.update(200);
-        assertThat(output.toString().split("\r"))
-                .containsExactly(
-                        "",
-                        "   loaded [" + ".".repeat(40) + "] 0 of 200",
-                        "   loaded [" + "#".repeat(20) + ".".repeat(20) + "] 100 of 200",
-                        "   loaded [" + "#".repeat(40) + "] 200 of 200\n");
-    }
-
-    @Test
     void promptStopsAtBlankLine() throws IOException {
         WordVectors words = Repository.words(1000);
         List<String> searched = new ArrayList<>();

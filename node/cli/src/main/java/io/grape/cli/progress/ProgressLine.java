@@ -1,4 +1,4 @@
-package io.grape.cli;
+package io.grape.cli.progress;
 
 import io.grape.ingest.ProgressListener;
 import java.io.PrintWriter;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Displays the progress, throughput and remaining time of an import or export. Redraws one line on a terminal,
  * and otherwise prints a line every ten seconds. Not thread-safe.
  */
-final class ProgressLine implements ProgressListener {
+public final class ProgressLine implements ProgressListener {
     private static final int BAR_WIDTH = 30;
     private static final long TERMINAL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long PLAIN_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
@@ -23,11 +23,13 @@ final class ProgressLine implements ProgressListener {
     private boolean isLineOpen;
 
     /**
+     * Creates a display.
+     *
      * @param out destination for progress output
      * @param isTerminal whether the line can be redrawn in place
      * @param startNs monotonic start time of the import
      */
-    ProgressLine(PrintWriter out, boolean isTerminal, long startNs) {
+    public ProgressLine(PrintWriter out, boolean isTerminal, long startNs) {
         this.out = out;
         this.isTerminal = isTerminal;
         this.startNs = startNs;
@@ -42,7 +44,7 @@ final class ProgressLine implements ProgressListener {
      * @param points points committed in this run
      * @param rejected number of rejected rows
      */
-    void update(long nowNs, double fraction, long points, long rejected) {
+    public void update(long nowNs, double fraction, long points, long rejected) {
         if (startFraction < 0) {
             startFraction = fraction;
         }
@@ -54,7 +56,18 @@ final class ProgressLine implements ProgressListener {
             return;
         }
         lastPrintNs = nowNs;
-        String line = formatLine(nowNs, fraction, points, rejected);
+        print(formatLine(nowNs, fraction, points, rejected));
+    }
+
+    /** Fills and terminates the progress line, if one is being redrawn. */
+    public void complete(long points) {
+        if (isLineOpen) {
+            print(formatLine(System.nanoTime(), 1, points, 0));
+        }
+        finish();
+    }
+
+    private void print(String line) {
         if (isTerminal) {
             out.print("\r" + line + "\u001b[K");
             isLineOpen = true;
@@ -65,7 +78,7 @@ final class ProgressLine implements ProgressListener {
     }
 
     /** Returns a display for a later phase, with its own rate and remaining time. */
-    ProgressLine nextPhase(long nowNs) {
+    public ProgressLine nextPhase(long nowNs) {
         return new ProgressLine(out, isTerminal, nowNs);
     }
 
@@ -87,17 +100,21 @@ final class ProgressLine implements ProgressListener {
         String eta = completedFraction <= 0
                 ? "?"
                 : formatDuration(Duration.ofSeconds(Math.round(seconds * (1 - fraction) / completedFraction)));
-        int filled = (int) Math.round(fraction * BAR_WIDTH);
         return String.format(
                 Locale.ROOT,
-                "[%s%s] %5.1f %%  %,d points  %,.0f/s  %s left%s",
-                "#".repeat(filled),
-                ".".repeat(BAR_WIDTH - filled),
+                "%s %5.1f %%  %,d points  %,.0f/s  %s left%s",
+                bar(fraction),
                 fraction * 100,
                 points,
                 points / seconds,
                 eta,
                 rejected == 0 ? "" : String.format(Locale.ROOT, "  %,d rejected", rejected));
+    }
+
+    /** Returns a bar that is filled to a fraction from 0 to 1. */
+    public static String bar(double fraction) {
+        int filled = (int) Math.round(fraction * BAR_WIDTH);
+        return "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "]";
     }
 
     private static String formatDuration(Duration duration) {
@@ -112,7 +129,7 @@ final class ProgressLine implements ProgressListener {
     }
 
     /** Terminates the progress line, if one is being redrawn. */
-    void finish() {
+    public void finish() {
         if (isLineOpen) {
             isLineOpen = false;
             out.println();

@@ -1,4 +1,4 @@
-package io.grape.cli;
+package io.grape.cli.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
