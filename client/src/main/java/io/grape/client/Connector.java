@@ -42,7 +42,7 @@ final class Connector {
                 : DriverConfig.external(config.aeronDirectory());
         IdleMode idle = IdleMode.of(config.idleStrategy());
         DriverThreadingMode threads =
-                DriverThreadingMode.of("auto", Runtime.getRuntime().availableProcessors());
+                DriverThreadingMode.forProcessors(Runtime.getRuntime().availableProcessors());
         DriverHandle handle =
                 DriverHandle.forClient(driver.withIdleMode(idle).withThreadingMode(threads), random.nextLong());
         AeronNetwork network = new AeronNetwork(handle, tls, System::nanoTime);

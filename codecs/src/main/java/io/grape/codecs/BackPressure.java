@@ -14,7 +14,7 @@ public enum BackPressure {
     /** The write fits the disk, but not together with those in flight. */
     DISK_SPACE("disk space is too low for the writes in flight", "retry later, or free some space"),
     /** Too many vectors are not indexed yet. */
-    INDEXING("writes are throttled by the indexing backlog", "write more slowly, or raise index.max-unindexed-mib"),
+    INDEXING("writes are throttled by the indexing backlog", "write more slowly, or give the nodes more processors"),
     /** Leadership is being transferred, or the leader has yet to apply earlier entries. */
     NEW_LEADER("a new leader is taking over the group", "retry shortly"),
     /** A backup holds writes back. */

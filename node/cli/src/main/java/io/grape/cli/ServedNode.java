@@ -109,7 +109,7 @@ public final class ServedNode implements Host, AutoCloseable {
                 httpPort,
                 grpcPort,
                 tls,
-                http.insecure() || config.operation().security().insecure(),
+                config.operation().security().insecure(),
                 http.allowedHosts(),
                 http.allowedOrigins(),
                 GatewaySettings.Limits.defaults());

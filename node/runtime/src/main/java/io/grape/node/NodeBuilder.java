@@ -21,7 +21,6 @@ import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.JoinedConfig;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
-import io.grape.node.config.SecuritySettings;
 import io.grape.node.config.ThreadingMode;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
@@ -81,6 +80,7 @@ import io.grape.transport.NodeTransport;
 import io.grape.transport.Peer;
 import io.grape.transport.TransportConfig;
 import io.grape.transport.driver.DriverConfig;
+import io.grape.transport.driver.DriverThreadingMode;
 import io.grape.transport.driver.IdleMode;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -609,12 +609,11 @@ final class NodeBuilder {
     }
 
     private SessionPolicy sessionPolicy(ClusterIdFilter filter) {
-        SecuritySettings security = config.operation().security();
         // Only a recovered cluster has an id for its peer messages. Its nodes know that id before they know the UID.
         LongSupplier clusterId = () -> filter.clusterId() != 0
                 ? filter.clusterId()
                 : replicas().cluster().clusterUid();
-        return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond(), clusterId);
+        return new SessionPolicy(new SecureRandom()::nextLong, authenticator, clusterId);
     }
 
     private JournalOpener journalOpener(DataDirectory data) {
@@ -647,7 +646,8 @@ final class NodeBuilder {
         DriverConfig driver = DriverConfig.embedded()
                 .withDirectory(directory == null ? null : Path.of(directory))
                 .withIdleMode(config.aeron().idle())
-                .withThreadingMode(config.aeron().driverThreads());
+                .withThreadingMode(
+                        DriverThreadingMode.forProcessors(Runtime.getRuntime().availableProcessors()));
         if (config.aeron().external() && directory != null) {
             driver = DriverConfig.external(Path.of(directory));
         }
@@ -661,7 +661,7 @@ final class NodeBuilder {
     private CheckpointResources checkpointResources() {
         CheckpointSettings settings = config.journal().checkpoint();
         SnapshotSendLimiter sendLimits =
-                new SnapshotSendLimiter((long) settings.sendMibPerSecond() << 20, settings.sendStreams());
+                new SnapshotSendLimiter((long) settings.sendMibPerSecond() << 20, CheckpointSettings.SEND_STREAMS);
         return new CheckpointResources(sendLimits, workload.pressure(), "grape-" + config.nodeId());
     }
 

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>The admission thread is connected like a query worker. For the wakeups to and from clients in this process, see
  * {@link io.grape.transport.driver.LocalConnections}.
  *
- * <p>The ingress thread also runs pipeline 0, and in shared mode all others. If {@code aeron.driver-threads} places the
+ * <p>The ingress thread also runs pipeline 0, and in shared mode all others. If its threading mode places the
  * driver on it too, the two share one idle strategy.
  *
  * <p>Configured by the thread that starts the node, before the other threads run.

@@ -55,7 +55,7 @@ class AdminRequestCommitTest {
     }
 
     private TestNodes startNodes() {
-        TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256));
+        TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 300, 200, 256));
         nodes.startAll();
         return nodes;
     }

@@ -36,7 +36,7 @@ class CorruptStoreSystemTest {
 
     @BeforeEach
     void setUp() {
-        nodes = new TestNodes(directory, new CheckpointSettings(200, 1024, 300, 50, 256));
+        nodes = new TestNodes(directory, new CheckpointSettings(200, 300, 50, 256));
     }
 
     @AfterEach

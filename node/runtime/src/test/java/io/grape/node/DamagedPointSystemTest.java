@@ -250,7 +250,7 @@ class DamagedPointSystemTest {
                 defaults.dataDirectory(),
                 defaults.syncPolicy(),
                 defaults.timing(),
-                new JournalSettings(16, 1, new CheckpointSettings(1, 1024, 300, 0, 256)),
+                new JournalSettings(16, 1, new CheckpointSettings(1, 300, 0, 256)),
                 defaults.aeron(),
                 defaults.limits(),
                 new GroupSettings(1024, GroupSettings.ONE_PER_NODE),

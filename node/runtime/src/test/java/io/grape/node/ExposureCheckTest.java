@@ -36,7 +36,6 @@ class ExposureCheckTest {
                 EXPOSED,
                 EXPOSED + TLS,
                 EXPOSED + KEYS,
-                EXPOSED + "http: {insecure: true}",
                 "aeron: {bind: '[::]:9410'}",
                 "aeron: {bind: '0:9410', external: true, directory: driver}",
                 "cluster: {members: [{id: 0, endpoint: '192.0.2.1:9410'}]}"

@@ -112,8 +112,8 @@ class GraphSearchSystemTest {
 
     @Test
     void indexingBacklogIncludesTheFollowersThatRespond() {
-        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(100, 1024, 300, 20, 256))) {
-            nodes.setIndex(new IndexSettings(false, 500, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
+        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(100, 300, 20, 256))) {
+            nodes.setIndex(new IndexSettings(false, 500, 1));
             nodes.startAll();
             try (GrapeClient client = nodes.connect(Duration.ofSeconds(90))) {
                 CollectionClient points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
@@ -122,7 +122,7 @@ class GraphSearchSystemTest {
                 nodes.stop(follower);
                 assertThat(points.indexingBacklog()).isZero();
 
-                nodes.setIndex(new IndexSettings(true, 500, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
+                nodes.setIndex(new IndexSettings(true, 500, 1));
                 nodes.start(follower);
                 int[] batches = {0};
                 Wait.until("a backlog on the only node that indexes", () -> {
@@ -150,8 +150,7 @@ class GraphSearchSystemTest {
     private GrapeClient start(int groups) {
         NodeConfig base =
                 TestNode.config(directory).withGroups(GroupSettings.defaults().withInitialGroups(groups));
-        node = GrapeNode.launch(
-                base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.BacklogLimits.DEFAULT)));
+        node = GrapeNode.launch(base.withIndex(new IndexSettings(true, 500, 2)));
         return GrapeClient.connect(ClientConfig.of(node.config().endpoint()));
     }
 

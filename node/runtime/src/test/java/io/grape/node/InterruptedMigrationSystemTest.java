@@ -41,7 +41,7 @@ class InterruptedMigrationSystemTest {
         var throttled = new OperationSettings(
                 HttpSettings.disabled(), SecuritySettings.none(), new BalanceSettings(false, 1, 0));
         try (var nodes = new TestNodes(
-                directory, new CheckpointSettings(16, 1024, 1, 0, 256), 3, new GroupSettings(8, 2), throttled)) {
+                directory, new CheckpointSettings(16, 1, 0, 256), 3, new GroupSettings(8, 2), throttled)) {
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 CollectionInfo points =

@@ -271,7 +271,7 @@ class QuarantineSystemTest {
                 scrubMibPerSecond);
         TestNodes nodes = new TestNodes(
                 directory,
-                new CheckpointSettings(1_000, 1024, 1, 0, 256),
+                new CheckpointSettings(1_000, 1, 0, 256),
                 count,
                 new GroupSettings(2, groups, new PlacementSettings(count, 0, "", 1)),
                 operation);

@@ -133,8 +133,7 @@ class QuerySystemTest {
     }
 
     private static IndexSettings withoutAutomaticIndexes(IndexSettings index) {
-        return new IndexSettings(
-                index.enabled(), index.minRows(), index.maxUnindexedMib(), index.builders(), index.backlogLimits(), 0);
+        return new IndexSettings(index.enabled(), index.minRows(), index.builders(), 0);
     }
 
     @AfterAll

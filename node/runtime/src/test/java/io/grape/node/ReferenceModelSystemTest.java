@@ -38,7 +38,7 @@ class ReferenceModelSystemTest {
 
     private static final long SEED = Long.getLong("grape.test.seed", 1);
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final CheckpointSettings CHECKPOINTS = new CheckpointSettings(20, 1024, 300, 5, 256);
+    private static final CheckpointSettings CHECKPOINTS = new CheckpointSettings(20, 300, 5, 256);
     private static final int SHARDS = 8;
     private static final List<Integer> GROUPS = List.of(1, 2);
 

@@ -43,7 +43,6 @@ class RejectionMessagesTest {
         Map<String, String> settings = Map.of(
                 "GRAPE_LIMITS_MAX_K", "500",
                 "GRAPE_LIMITS_MAX_BATCH_POINTS", "20",
-                "GRAPE_LIMITS_MAX_DIMENSION", "16",
                 "GRAPE_LIMITS_MAX_COLLECTIONS", "2",
                 "GRAPE_JOURNAL_SEGMENT_MIB", "16",
                 "GRAPE_CLUSTER_SHARDS", "16",
@@ -153,10 +152,9 @@ class RejectionMessagesTest {
                 rejection(ErrorCode.VALIDATION_FAILED, () -> client.on(books).rename("x".repeat(256)), "is 256", "255"),
                 rejection(
                         ErrorCode.VALIDATION_FAILED,
-                        () -> client.createCollection("wide", 17, Metric.DOT),
-                        "dimension is 17",
-                        "1 and 16",
-                        "limits.max-dimension"),
+                        () -> client.createCollection("wide", 65_537, Metric.DOT),
+                        "65537",
+                        "65536"),
                 rejection(
                         ErrorCode.COLLECTION_EXISTS,
                         () -> client.createCollection("films", 3, Metric.DOT),

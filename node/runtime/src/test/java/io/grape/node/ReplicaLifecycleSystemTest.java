@@ -193,7 +193,7 @@ class ReplicaLifecycleSystemTest {
     private TestNodes start(int count, int replicas) {
         var nodes = new TestNodes(
                 directory,
-                new CheckpointSettings(16, 1024, 1, 0, 256),
+                new CheckpointSettings(16, 1, 0, 256),
                 count,
                 groups(replicas),
                 OperationSettings.embedded());

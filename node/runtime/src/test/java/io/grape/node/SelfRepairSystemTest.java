@@ -264,7 +264,7 @@ class SelfRepairSystemTest {
                         home(id),
                         defaults.syncPolicy(),
                         defaults.timing(),
-                        new JournalSettings(16, 1, new CheckpointSettings(1_000, 1024, 300, 0, 256)),
+                        new JournalSettings(16, 1, new CheckpointSettings(1_000, 300, 0, 256)),
                         defaults.aeron(),
                         defaults.limits(),
                         new GroupSettings(2, 1),

@@ -50,7 +50,7 @@ class SnapshotSystemTest {
 
     @BeforeEach
     void setUp() {
-        nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256));
+        nodes = new TestNodes(directory, new CheckpointSettings(1_000, 300, 200, 256));
     }
 
     @AfterEach
@@ -85,7 +85,7 @@ class SnapshotSystemTest {
     @Test
     @Tag("slow")
     void snapshotCarriesGraphAndPayloadIndex() throws IOException {
-        nodes.setIndex(new IndexSettings(true, 256, 64, 2, IndexSettings.BacklogLimits.DEFAULT));
+        nodes.setIndex(new IndexSettings(true, 256, 2));
         nodes.startAll();
         try (GrapeClient client = nodes.connect(TIMEOUT)) {
             CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
@@ -110,7 +110,7 @@ class SnapshotSystemTest {
             }
 
             // This node would not start a graph of its own.
-            nodes.setIndex(new IndexSettings(true, Integer.MAX_VALUE, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
+            nodes.setIndex(new IndexSettings(true, Integer.MAX_VALUE, 1));
             nodes.start(3);
             Wait.until("a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
             Wait.until(

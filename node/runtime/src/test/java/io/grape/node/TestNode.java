@@ -22,7 +22,7 @@ public final class TestNode {
 
     /** Retains the log from its first entry, however much a test writes. */
     private static final JournalSettings RETAIN_FULL_LOG =
-            new JournalSettings(16, 256, new CheckpointSettings(100_000, 256, 300, 100_000_000, 4096, 64, 2));
+            new JournalSettings(16, 256, new CheckpointSettings(100_000, 300, 100_000_000, 4096, 64));
 
     private final int port = TestPorts.free();
     private final NodeConfig config;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ThreadingSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int POINTS_PER_ROUND = 200;
-    private static final CheckpointSettings CHECKPOINTS = new CheckpointSettings(16, 1024, 1, 1000, 256);
+    private static final CheckpointSettings CHECKPOINTS = new CheckpointSettings(16, 1, 1000, 256);
 
     @TempDir
     private Path directory;

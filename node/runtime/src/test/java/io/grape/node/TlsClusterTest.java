@@ -55,16 +55,16 @@ class TlsClusterTest {
                 defaults.limits(),
                 new GroupSettings(1024, GroupSettings.ONE_PER_NODE),
                 defaults.index(),
-                new OperationSettings(HttpSettings.disabled(), new SecuritySettings(null, 10, tls))));
+                new OperationSettings(HttpSettings.disabled(), new SecuritySettings(null, tls))));
     }
 
     @Test
     @Tag("slow")
     void followerInstallsSnapshotThatExceedsTheSendWindow() {
-        var security = new SecuritySettings(null, 10, DevelopmentCa.issue(directory, "node", List.of("localhost")));
-        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256))) {
+        var security = new SecuritySettings(null, DevelopmentCa.issue(directory, "node", List.of("localhost")));
+        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 300, 200, 256))) {
             nodes.setOperation(new OperationSettings(HttpSettings.disabled(), security));
-            nodes.setIndex(new IndexSettings(true, Integer.MAX_VALUE, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
+            nodes.setIndex(new IndexSettings(true, Integer.MAX_VALUE, 1));
             nodes.startAll();
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 CollectionInfo points = client.createCollection("points", 1024, Metric.EUCLIDEAN)

@@ -24,7 +24,7 @@ class UnequalLimitsTest {
 
     @Test
     void replicasAgreeDespiteDifferentLimits(@TempDir Path directory) {
-        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256))) {
+        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 300, 200, 256))) {
             IntStream.rangeClosed(1, 3).forEach(nodeId -> nodes.start(nodeId, withMaxCollections(nodeId)));
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 assertThatThrownBy(() ->
@@ -46,6 +46,6 @@ class UnequalLimitsTest {
     }
 
     private static NodeLimits withMaxCollections(int maxCollections) {
-        return new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, maxCollections, 16, 256 << 10, 8L << 30, 32L << 30);
+        return new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, maxCollections, 256 << 10, 8L << 30, 32L << 30);
     }
 }

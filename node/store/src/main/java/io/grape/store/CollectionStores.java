@@ -91,9 +91,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             IndexSettings indexSettings,
             WorkloadMonitor workload) {
         this.backpressure = new IndexingBackpressure(
-                workload,
-                (long) indexSettings.backlogLimits().deferredMib() << 20,
-                (long) indexSettings.backlogLimits().duringSearchKib() << 10);
+                workload, IndexSettings.DEFERRED_BACKLOG_BYTES, IndexSettings.SEARCH_BACKLOG_BYTES);
         this.builder = new IndexBuilder(backpressure);
         this.directory = directory;
         this.budgetBytes = budgetBytes;

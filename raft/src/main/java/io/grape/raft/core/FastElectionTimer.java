@@ -31,8 +31,7 @@ final class FastElectionTimer {
      */
     long start(boolean isBehind) {
         backoffNs = timing.leaderProbeIntervalNs();
-        long intervalNs = timing.heartbeatIntervalNs();
-        return timing.delayByPriorityNs(intervalNs) + (isBehind ? intervalNs / 2 : 0);
+        return isBehind ? timing.heartbeatIntervalNs() / 2 : 0;
     }
 
     /** Doubles the backoff, or deactivates the timer once the backoff would reach half the election timeout. */

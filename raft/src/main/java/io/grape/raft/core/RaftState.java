@@ -317,11 +317,11 @@ final class RaftState {
             return;
         }
         long timeoutNs = config.timing().electionTimeoutNs();
-        long delayNs = config.timing().electionDelayNs() + (applyLag.isApplyOverdue() ? timeoutNs : 0);
+        long delayNs = applyLag.isApplyOverdue() ? timeoutNs : 0;
         electionDeadlineNs = nowNs + timeoutNs + delayNs + Long.remainderUnsigned(nextRandom(), timeoutNs);
     }
 
-    /** Schedules an immediate election, with a short delay if this replica has low priority or apply lag. */
+    /** Schedules an immediate election, with a short delay if this replica has apply lag. */
     void startFastElection(long nowNs) {
         electionDeadlineNs = nowNs + fastElection.start(applyLag.isBehind());
     }

@@ -12,8 +12,6 @@ package io.grape.raft.core;
  *     sent; the remainder allows for clock drift. At most 90; 0 disables leases
  * @param hibernateAfterNs idle time after which the group hibernates, if heartbeats are coalesced; 0 disables
  *     hibernation
- * @param electionPriority leadership preference, 0..100; lower values delay campaigning by up to one more election
- *     timeout, but never affect eligibility
  * @param commitDelayNs time since the last message to a follower for which a new commit index waits to be piggybacked
  *     on an append; 0 sends it immediately
  */
@@ -24,10 +22,7 @@ public record RaftTiming(
         int retransmitRoundTrips,
         int leasePercent,
         long hibernateAfterNs,
-        int electionPriority,
         long commitDelayNs) {
-    /** The maximum and default election priority. */
-    public static final int HIGHEST_PRIORITY = 100;
 
     /** The maximum lease duration. The rest of the election timeout is a margin for clock drift. */
     public static final int MAX_LEASE_PERCENT = 90;
@@ -53,7 +48,6 @@ public record RaftTiming(
         require(
                 commitDelayNs >= 0 && commitDelayNs <= heartbeatIntervalNs,
                 "commitDelayNs must be 0..heartbeatIntervalNs");
-        require(electionPriority >= 0 && electionPriority <= HIGHEST_PRIORITY, "electionPriority must be 0..100");
     }
 
     /** Creates a timing with hibernation disabled. */
@@ -63,15 +57,7 @@ public record RaftTiming(
             long minRetransmitTimeoutNs,
             int retransmitRoundTrips,
             int leasePercent) {
-        this(
-                electionTimeoutNs,
-                heartbeatIntervalNs,
-                minRetransmitTimeoutNs,
-                retransmitRoundTrips,
-                leasePercent,
-                0,
-                HIGHEST_PRIORITY,
-                0);
+        this(electionTimeoutNs, heartbeatIntervalNs, minRetransmitTimeoutNs, retransmitRoundTrips, leasePercent, 0, 0);
     }
 
     /** Creates a timing with leases and hibernation disabled. */
@@ -89,7 +75,6 @@ public record RaftTiming(
                 retransmitRoundTrips,
                 leasePercent,
                 newHibernateAfterNs,
-                electionPriority,
                 commitDelayNs);
     }
 
@@ -102,20 +87,6 @@ public record RaftTiming(
                 retransmitRoundTrips,
                 newLeasePercent,
                 hibernateAfterNs,
-                electionPriority,
-                commitDelayNs);
-    }
-
-    /** Returns a copy with the given election priority. */
-    public RaftTiming withElectionPriority(int newElectionPriority) {
-        return new RaftTiming(
-                electionTimeoutNs,
-                heartbeatIntervalNs,
-                minRetransmitTimeoutNs,
-                retransmitRoundTrips,
-                leasePercent,
-                hibernateAfterNs,
-                newElectionPriority,
                 commitDelayNs);
     }
 
@@ -128,18 +99,7 @@ public record RaftTiming(
                 retransmitRoundTrips,
                 leasePercent,
                 hibernateAfterNs,
-                electionPriority,
                 newCommitDelayNs);
-    }
-
-    /** Returns the extra election delay for this priority, in nanoseconds. */
-    public long electionDelayNs() {
-        return delayByPriorityNs(electionTimeoutNs);
-    }
-
-    /** Scales a delay by the election priority, from the full delay at priority 0 to none at 100. */
-    long delayByPriorityNs(long maxDelayNs) {
-        return maxDelayNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
     }
 
     /**

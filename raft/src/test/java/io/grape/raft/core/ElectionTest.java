@@ -169,26 +169,4 @@ class ElectionTest {
                 .isThrownBy(() -> new RaftGroup(replica.config, replica.log, new HardState(1, -1, 1), 0))
                 .withMessageContaining("term=1");
     }
-
-    @Test
-    void lowPriorityReplicaCampaignsLaterButCanWin() {
-        long latestHighPriorityNs = 0;
-        long earliestLowPriorityNs = Long.MAX_VALUE;
-        for (long seed = 1; seed <= 200; seed++) {
-            latestHighPriorityNs = Math.max(latestHighPriorityNs, campaignTimeNs(100, seed));
-            earliestLowPriorityNs = Math.min(earliestLowPriorityNs, campaignTimeNs(0, seed));
-        }
-        assertThat(earliestLowPriorityNs).isGreaterThanOrEqualTo(200 * MS);
-        assertThat(latestHighPriorityNs).isLessThanOrEqualTo(205 * MS);
-        TestReplica lowPriority = new TestReplica(TestReplica.configOf(3, SimCluster.TIMING.withElectionPriority(0)));
-        assertThat(lowPriority.becomeLeader().group.role()).isEqualTo(Role.LEADER);
-    }
-
-    private static long campaignTimeNs(int priority, long seed) {
-        RaftTiming timing = SimCluster.TIMING.withElectionPriority(priority);
-        RaftConfig config = new RaftConfig(7, 0, List.of(0, 1, 2), timing, SimCluster.LIMITS, seed, 1);
-        TestReplica replica = new TestReplica(config);
-        replica.awaitElection();
-        return replica.nowNs;
-    }
 }

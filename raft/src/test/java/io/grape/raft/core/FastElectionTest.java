@@ -152,11 +152,7 @@ class FastElectionTest extends PitfallTests {
     }
 
     @Test
-    void lowPriorityOrColdReplicaDelaysPreVote() {
-        TestReplica lowPriority = follower(SimCluster.TIMING.withElectionPriority(0), LOCAL_WINS_GROUP);
-        reportStopped(lowPriority, LEADER);
-        assertThat(attemptsWithin(lowPriority, 20)).containsExactly(20);
-
+    void coldReplicaDelaysPreVote() {
         TestReplica cold = follower(SimCluster.TIMING, LOCAL_WINS_GROUP);
         cold.group.onApplied(0, false, cold.nowNs);
         reportStopped(cold, LEADER);

@@ -1,9 +1,5 @@
 package io.grape.transport.driver;
 
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
-import java.util.Locale;
-
 /**
  * Threading mode of an embedded media driver.
  *
@@ -20,24 +16,8 @@ public enum DriverThreadingMode {
 
     private static final int MIN_PROCESSORS_FOR_SHARED = 8;
 
-    /**
-     * Parses a threading mode.
-     *
-     * @param name {@code auto}, {@code poller}, {@code shared} or {@code dedicated}; case-insensitive
-     * @param processors number of processors; {@code auto} selects {@link #POLLER} below eight and {@link #SHARED}
-     *     otherwise
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the name is unknown
-     */
-    public static DriverThreadingMode of(String name, int processors) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "auto" -> processors < MIN_PROCESSORS_FOR_SHARED ? POLLER : SHARED;
-            case "poller" -> POLLER;
-            case "shared" -> SHARED;
-            case "dedicated" -> DEDICATED;
-            default ->
-                throw new GrapeException(
-                        ErrorCode.INVALID_CONFIGURATION,
-                        "driverThreads: '" + name + "' is not one of auto, poller, shared, dedicated");
-        };
+    /** Returns the mode for a machine: {@link #POLLER} below eight processors, and otherwise {@link #SHARED}. */
+    public static DriverThreadingMode forProcessors(int processors) {
+        return processors < MIN_PROCESSORS_FOR_SHARED ? POLLER : SHARED;
     }
 }

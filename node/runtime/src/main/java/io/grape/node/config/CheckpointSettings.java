@@ -4,50 +4,33 @@ package io.grape.node.config;
  * Checkpoint triggers, log retention and snapshot transfer limits.
  *
  * @param entries number of applied entries that triggers a checkpoint
- * @param journalMib journal growth that triggers a checkpoint
  * @param intervalSeconds elapsed time that triggers a checkpoint, unless only clock entries were applied
  * @param trailingEntries log entries retained before a checkpoint for lagging followers
  * @param trailingMib journal size above which fewer trailing entries are retained
  * @param sendMibPerSecond maximum snapshot send rate of a node, across all groups
- * @param sendStreams maximum concurrent outgoing snapshots of a node, across all groups
  */
 public record CheckpointSettings(
-        int entries,
-        int journalMib,
-        int intervalSeconds,
-        int trailingEntries,
-        int trailingMib,
-        int sendMibPerSecond,
-        int sendStreams) {
-    private static final int MAX_SEND_STREAMS = 64;
+        int entries, int intervalSeconds, int trailingEntries, int trailingMib, int sendMibPerSecond) {
+    /** Journal growth that triggers a checkpoint. */
+    public static final int JOURNAL_MIB = 256;
+
+    /** Maximum concurrent outgoing snapshots of a node, across all groups. */
+    public static final int SEND_STREAMS = 2;
+
     private static final int DEFAULT_TRAILING_MIB = 64;
-    private static final int DEFAULT_SEND_STREAMS = 2;
 
     /** Validates the settings. */
     public CheckpointSettings {
         NodeConfig.requireAtLeast("checkpoint.entries", entries, 1);
-        NodeConfig.requireAtLeast("checkpoint.journal-mib", journalMib, 1);
         NodeConfig.requireAtLeast("checkpoint.interval-s", intervalSeconds, 1);
         NodeConfig.requireAtLeast("checkpoint.trailing-entries", trailingEntries, 0);
         NodeConfig.requireAtLeast("checkpoint.trailing-mib", trailingMib, 0);
         NodeConfig.requireAtLeast("checkpoint.send-mib-per-s", sendMibPerSecond, 1);
-        if (sendStreams < 1 || sendStreams > MAX_SEND_STREAMS) {
-            throw NodeConfig.invalid(
-                    "checkpoint.send-streams must be between 1 and " + MAX_SEND_STREAMS + ", but is " + sendStreams);
-        }
     }
 
-    /** Uses the defaults for {@code trailingMib} and {@code sendStreams}. */
-    public CheckpointSettings(
-            int entries, int journalMib, int intervalSeconds, int trailingEntries, int sendMibPerSecond) {
-        this(
-                entries,
-                journalMib,
-                intervalSeconds,
-                trailingEntries,
-                DEFAULT_TRAILING_MIB,
-                sendMibPerSecond,
-                DEFAULT_SEND_STREAMS);
+    /** Uses the default for {@code trailingMib}. */
+    public CheckpointSettings(int entries, int intervalSeconds, int trailingEntries, int sendMibPerSecond) {
+        this(entries, intervalSeconds, trailingEntries, DEFAULT_TRAILING_MIB, sendMibPerSecond);
     }
 
     /**
@@ -55,6 +38,6 @@ public record CheckpointSettings(
      * MiB; send up to two snapshots at a total of 64 MiB/s.
      */
     public static CheckpointSettings defaults() {
-        return new CheckpointSettings(100_000, 256, 300, 10_000, 64);
+        return new CheckpointSettings(100_000, 300, 10_000, 64);
     }
 }

@@ -1,7 +1,6 @@
 package io.grape.node.config;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.store.config.NodeLimits;
 import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -119,19 +118,6 @@ public final class ConfigKeys {
                     config -> config.timing().electionTimeoutMs()),
             new ConfigKey(
                     "raft",
-                    "election-priority",
-                    INTEGER,
-                    "Leadership preference, from 0 to 100; lower values delay this node's candidacy",
-                    config -> config.timing().electionPriority()),
-            new ConfigKey(
-                    "raft",
-                    "commit-delay-ms",
-                    "ms",
-                    "How long a commit notification may wait to be piggybacked on another message; "
-                            + "0 sends it immediately, costing two extra messages per entry and follower",
-                    config -> config.timing().commitDelayMs()),
-            new ConfigKey(
-                    "raft",
                     "lease-percent",
                     "%",
                     "Leader lease for reads, as 0 to 90 percent of the election timeout; 0 confirms "
@@ -164,12 +150,6 @@ public final class ConfigKeys {
                     config -> config.journal().checkpoint().entries()),
             new ConfigKey(
                     "checkpoint",
-                    "journal-mib",
-                    MIB,
-                    "Take a checkpoint after the journal grows by this much",
-                    config -> config.journal().checkpoint().journalMib()),
-            new ConfigKey(
-                    "checkpoint",
                     "interval-s",
                     "s",
                     "Take a checkpoint after this long, unless only clock entries were applied",
@@ -193,12 +173,6 @@ public final class ConfigKeys {
                     "MiB/s",
                     "Maximum snapshot send rate of a node, across all groups",
                     config -> config.journal().checkpoint().sendMibPerSecond()),
-            new ConfigKey(
-                    "checkpoint",
-                    "send-streams",
-                    INTEGER,
-                    "Maximum concurrent outgoing snapshots of a node, across all groups",
-                    config -> config.journal().checkpoint().sendStreams()),
             new ConfigKey(
                     "aeron",
                     "bind",
@@ -227,13 +201,6 @@ public final class ConfigKeys {
                             .name()
                             .toLowerCase(Locale.ROOT)
                             .replace('_', '-')),
-            new ConfigKey(
-                    "aeron",
-                    "driver-threads",
-                    "auto, poller, shared or dedicated",
-                    "Run the embedded driver on the ingress thread (poller), one thread (shared) or "
-                            + "three (dedicated); auto uses poller below eight processors, otherwise shared",
-                    config -> config.aeron().threads()),
             new ConfigKey(
                     "threading",
                     ConfigKey.TOP_LEVEL,
@@ -272,12 +239,6 @@ public final class ConfigKeys {
                     INTEGER,
                     "Maximum results per search, at most 16384",
                     config -> config.limits().maxK()),
-            new ConfigKey(
-                    "limits",
-                    "max-dimension",
-                    INTEGER,
-                    "Maximum dimension of a new collection, up to " + NodeLimits.MAX_DIMENSION,
-                    config -> config.limits().maxDimension()),
             new ConfigKey(
                     "limits",
                     "max-collections",
@@ -338,31 +299,11 @@ public final class ConfigKeys {
                     config -> config.index().minRows()),
             new ConfigKey(
                     "index",
-                    "max-unindexed-mib",
-                    MIB,
-                    "Maximum size of unindexed vectors; further writes are back-pressured",
-                    config -> config.index().maxUnindexedMib()),
-            new ConfigKey(
-                    "index",
                     "builders",
                     INTEGER,
                     "Number of indexing threads, or 0 for one per available processor; with more than one, "
                             + "approximate results may differ between replicas",
                     config -> config.index().builders()),
-            new ConfigKey(
-                    "index",
-                    "bulk-unindexed-mib",
-                    MIB,
-                    "Indexing backlog, per collection and group, that a bulk load may defer "
-                            + "while there are no searches; 0 indexes immediately",
-                    config -> config.index().backlogLimits().deferredMib()),
-            new ConfigKey(
-                    "index",
-                    "search-unindexed-kib",
-                    "KiB",
-                    "Indexing backlog, per collection and group, allowed while searches are running; "
-                            + "at twice this size, bulk writes are throttled to below the indexing rate",
-                    config -> config.index().backlogLimits().duringSearchKib()),
             new ConfigKey(
                     "payload-index",
                     "max-automatic",
@@ -428,12 +369,6 @@ public final class ConfigKeys {
                     config -> config.operation().http().plainText()),
             new ConfigKey(
                     "http",
-                    "insecure",
-                    "true or false",
-                    "Like security.insecure, but only for REST and gRPC",
-                    config -> config.operation().http().insecure()),
-            new ConfigKey(
-                    "http",
                     "allowed-hosts",
                     "list of host names",
                     "Domain names under which a node without API keys accepts HTTP requests",
@@ -451,12 +386,6 @@ public final class ConfigKeys {
                     "File of hashed API keys, managed with grape keys; without it or GRAPE_SERVER_API_KEY, "
                             + "all clients have full access",
                     config -> text(config.operation().security().keysFile())),
-            new ConfigKey(
-                    "security",
-                    "failures-per-s",
-                    INTEGER,
-                    "Maximum authentication failures per second that receive a response; the rest are dropped",
-                    config -> config.operation().security().failuresPerSecond()),
             new ConfigKey(
                     "security",
                     "insecure",

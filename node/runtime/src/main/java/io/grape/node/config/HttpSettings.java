@@ -10,7 +10,6 @@ import java.util.List;
  * @param port HTTP port, {@link #AUTOMATIC}, or 0 for any free port
  * @param grpcPort gRPC port, {@link #AUTOMATIC}, or 0 for any free port
  * @param plainText whether the servers use plain text even though the node has a certificate
- * @param insecure whether to listen beyond loopback even without API keys
  * @param allowedHosts further host names under which the HTTP server may be addressed
  * @param allowedOrigins other origins whose web pages may call the HTTP server, or {@code *} for all
  */
@@ -20,7 +19,6 @@ public record HttpSettings(
         int port,
         int grpcPort,
         boolean plainText,
-        boolean insecure,
         List<String> allowedHosts,
         List<String> allowedOrigins) {
     /** Selects Qdrant's port if the node has the default UDP port, and otherwise a free one. */
@@ -54,11 +52,11 @@ public record HttpSettings(
 
     /** Returns settings for plain text on loopback. */
     public static HttpSettings defaults() {
-        return new HttpSettings(true, LOOPBACK, AUTOMATIC, AUTOMATIC, false, false, List.of(), List.of());
+        return new HttpSettings(true, LOOPBACK, AUTOMATIC, AUTOMATIC, false, List.of(), List.of());
     }
 
     /** Returns settings without servers. */
     public static HttpSettings disabled() {
-        return new HttpSettings(false, LOOPBACK, AUTOMATIC, AUTOMATIC, false, false, List.of(), List.of());
+        return new HttpSettings(false, LOOPBACK, AUTOMATIC, AUTOMATIC, false, List.of(), List.of());
     }
 }

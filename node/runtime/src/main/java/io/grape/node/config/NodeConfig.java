@@ -56,6 +56,9 @@ public record NodeConfig(
     /** Election timeouts without activity after which a group hibernates. */
     private static final int HIBERNATE_AFTER_TIMEOUTS = 2;
 
+    /** How long a commit notification may wait to be piggybacked on another message. */
+    private static final int COMMIT_DELAY_MS = 2;
+
     /** Validates the configuration and copies the member list. */
     public NodeConfig {
         members = List.copyOf(members);
@@ -236,8 +239,7 @@ public record NodeConfig(
                         TimeUnit.MILLISECONDS.toNanos(timing.heartbeatMs()),
                         RaftTiming.DEFAULT.minRetransmitTimeoutNs(),
                         RaftTiming.DEFAULT.retransmitRoundTrips())
-                .withElectionPriority(timing.electionPriority())
-                .withCommitDelay(TimeUnit.MILLISECONDS.toNanos(timing.commitDelayMs()))
+                .withCommitDelay(TimeUnit.MILLISECONDS.toNanos(Math.min(COMMIT_DELAY_MS, timing.heartbeatMs())))
                 .withLease(timing.leasePercent());
         if (groupCount() >= MIN_GROUPS_FOR_HIBERNATION) {
             raftTiming = raftTiming.withHibernationAfter(HIBERNATE_AFTER_TIMEOUTS * raftTiming.electionTimeoutNs());
@@ -251,7 +253,7 @@ public record NodeConfig(
         // Checkpoint the small metadata group after every change, so that a recovery finds every collection.
         CheckpointPolicy policy = new CheckpointPolicy(
                 groupId == HostedGroups.METADATA ? 1 : settings.entries(),
-                (long) settings.journalMib() << 20,
+                (long) CheckpointSettings.JOURNAL_MIB << 20,
                 TimeUnit.SECONDS.toNanos(settings.intervalSeconds()),
                 TimeUnit.SECONDS.toNanos(1),
                 new CheckpointPolicy.Trailing(settings.trailingEntries(), (long) settings.trailingMib() << 20));

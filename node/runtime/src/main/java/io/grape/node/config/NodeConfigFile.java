@@ -216,12 +216,6 @@ public final class NodeConfigFile {
         requireEffect(config, "index.", config.index().enabled(), "index.enabled is false");
         requireEffect(config, "sync.interval-ms", config.syncPolicy() == SyncPolicy.ASYNC, "sync.policy is not async");
 
-        requireEffect(config, "aeron.driver-threads", !config.aeron().external(), "aeron.external is true");
-        requireEffect(
-                config,
-                "security.failures-per-s",
-                operation.security().requiresKeys(),
-                "neither security.keys-file nor " + ServerKey.VARIABLE + " is set");
         return config;
     }
 
@@ -261,8 +255,6 @@ public final class NodeConfigFile {
                         integer("raft", "election-timeout-ms", timing.electionTimeoutMs()),
                         integer("sync", "interval-ms", timing.syncIntervalMs()),
                         integer("clients", "expiry-ms", timing.clientExpiryMs()),
-                        integer("raft", "election-priority", timing.electionPriority()),
-                        integer("raft", "commit-delay-ms", timing.commitDelayMs()),
                         integer("raft", "lease-percent", timing.leasePercent())),
                 new JournalSettings(
                         integer("journal", "segment-mib", journal.segmentMib()),
@@ -275,7 +267,6 @@ public final class NodeConfigFile {
                         flag("aeron", "external", false),
                         directory == null ? null : String.valueOf(directory),
                         IdleMode.of(String.valueOf(orElse(value("aeron", "idle"), "backoff"))),
-                        String.valueOf(orElse(value("aeron", "driver-threads"), AeronSettings.AUTO)),
                         processors()),
                 limits(limits),
                 new GroupSettings(
@@ -339,17 +330,7 @@ public final class NodeConfigFile {
         return new IndexSettings(
                 flag("index", "enabled", defaults.enabled()),
                 integer("index", "min-rows", defaults.minRows()),
-                integer("index", "max-unindexed-mib", defaults.maxUnindexedMib()),
                 integer("index", "builders", defaults.builders()),
-                new IndexSettings.BacklogLimits(
-                        integer(
-                                "index",
-                                "bulk-unindexed-mib",
-                                defaults.backlogLimits().deferredMib()),
-                        integer(
-                                "index",
-                                "search-unindexed-kib",
-                                defaults.backlogLimits().duringSearchKib())),
                 integer("payload-index", "max-automatic", defaults.maxAutomatic()));
     }
 
@@ -370,7 +351,6 @@ public final class NodeConfigFile {
                 QdrantVariables.port(
                         integer("http", "grpc-port", defaults.grpcPort()), QdrantVariables.GRPC_PORT, fallbacks),
                 flag("http", "plain-text", defaults.plainText()),
-                flag("http", "insecure", defaults.insecure()),
                 hosts.stream().map(String::valueOf).toList(),
                 origins.stream().map(String::valueOf).toList());
     }
@@ -385,11 +365,7 @@ public final class NodeConfigFile {
 
     private SecuritySettings security() {
         return new SecuritySettings(
-                file("security", "keys-file"),
-                ServerKey.from(variables),
-                integer("security", "failures-per-s", SecuritySettings.none().failuresPerSecond()),
-                tls(),
-                flag("security", "insecure", false));
+                file("security", "keys-file"), ServerKey.from(variables), tls(), flag("security", "insecure", false));
     }
 
     private @Nullable TlsFiles tls() {
@@ -431,12 +407,10 @@ public final class NodeConfigFile {
     private CheckpointSettings checkpoint(CheckpointSettings defaults) {
         return new CheckpointSettings(
                 integer("checkpoint", "entries", defaults.entries()),
-                integer("checkpoint", "journal-mib", defaults.journalMib()),
                 integer("checkpoint", "interval-s", defaults.intervalSeconds()),
                 integer("checkpoint", "trailing-entries", defaults.trailingEntries()),
                 integer("checkpoint", "trailing-mib", defaults.trailingMib()),
-                integer("checkpoint", "send-mib-per-s", defaults.sendMibPerSecond()),
-                integer("checkpoint", "send-streams", defaults.sendStreams()));
+                integer("checkpoint", "send-mib-per-s", defaults.sendMibPerSecond()));
     }
 
     private NodeLimits limits(NodeLimits defaults) {
@@ -449,7 +423,6 @@ public final class NodeConfigFile {
                     limit("max-sessions", defaults.maxSessions()),
                     limit("max-clients", defaults.maxClients()),
                     limit("max-collections", defaults.maxCollections()),
-                    limit("max-dimension", defaults.maxDimension()),
                     mebibytes("in-flight-mib", defaults.inFlightBytes()),
                     mebibytes("budget-mib", defaults.budgetBytes()),
                     mebibytes("node-budget-mib", defaults.nodeBudgetBytes()));

@@ -10,22 +10,12 @@ import io.grape.raft.core.RaftTiming;
  * @param syncIntervalMs interval between journal syncs under the {@code async} policy
  * @param clientExpiryMs replicated log time without a write after which a client's deduplication state is discarded;
  *     the leader's value applies
- * @param electionPriority leadership preference, from 0 to 100; lower values delay this node's candidacy
- * @param commitDelayMs how long a commit notification may wait to be piggybacked on another message; 0 sends it
- *     immediately
  * @param leasePercent leader lease for linearizable reads, as 0 to 90 percent of the election timeout; 0 confirms
  *     leadership for every read
  */
 public record NodeTiming(
-        int heartbeatMs,
-        int electionTimeoutMs,
-        int syncIntervalMs,
-        int clientExpiryMs,
-        int electionPriority,
-        int commitDelayMs,
-        int leasePercent) {
+        int heartbeatMs, int electionTimeoutMs, int syncIntervalMs, int clientExpiryMs, int leasePercent) {
     private static final int DEFAULT_CLIENT_EXPIRY_MS = 3_600_000;
-    private static final int DEFAULT_COMMIT_DELAY_MS = 2;
     private static final int MIN_CLIENT_EXPIRY_MS = 10_000;
 
     /** Validates the settings. */
@@ -35,14 +25,6 @@ public record NodeTiming(
         if (clientExpiryMs < MIN_CLIENT_EXPIRY_MS) {
             throw NodeConfig.invalid("clients.expiry-ms must be at least " + MIN_CLIENT_EXPIRY_MS
                     + " so that deduplication state outlasts retries, but is " + clientExpiryMs);
-        }
-        if (electionPriority < 0 || electionPriority > RaftTiming.HIGHEST_PRIORITY) {
-            throw NodeConfig.invalid("raft.election-priority must be between 0 and " + RaftTiming.HIGHEST_PRIORITY
-                    + ", but is " + electionPriority);
-        }
-        if (commitDelayMs < 0 || commitDelayMs > heartbeatMs) {
-            throw NodeConfig.invalid("raft.commit-delay-ms must be between 0 and raft.heartbeat-ms (" + heartbeatMs
-                    + "), but is " + commitDelayMs);
         }
         if (leasePercent < 0 || leasePercent > RaftTiming.MAX_LEASE_PERCENT) {
             throw NodeConfig.invalid("raft.lease-percent must be between 0 and " + RaftTiming.MAX_LEASE_PERCENT
@@ -54,21 +36,9 @@ public record NodeTiming(
         }
     }
 
-    /** Uses the highest election priority, the default commit delay and no leases. */
-    public NodeTiming(int heartbeatMs, int electionTimeoutMs, int syncIntervalMs, int clientExpiryMs) {
-        this(
-                heartbeatMs,
-                electionTimeoutMs,
-                syncIntervalMs,
-                clientExpiryMs,
-                RaftTiming.HIGHEST_PRIORITY,
-                DEFAULT_COMMIT_DELAY_MS,
-                0);
-    }
-
-    /** Uses a client expiry of one hour and the defaults for the remaining settings. */
+    /** Uses a client expiry of one hour and no leases. */
     public NodeTiming(int heartbeatMs, int electionTimeoutMs, int syncIntervalMs) {
-        this(heartbeatMs, electionTimeoutMs, syncIntervalMs, DEFAULT_CLIENT_EXPIRY_MS);
+        this(heartbeatMs, electionTimeoutMs, syncIntervalMs, DEFAULT_CLIENT_EXPIRY_MS, 0);
     }
 
     /** Returns defaults suited to a small, shared machine, where Aeron may need 200 ms to recover from tail loss. */

@@ -13,28 +13,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keysFile file of hashed API keys, or null
  * @param serverKey the keys from the environment, or null; without them and a key file, all clients have full access
- * @param failuresPerSecond maximum authentication failures per second that receive a response
  * @param tls the certificate, key and CA of all listeners, or null for plain text without peer authentication
  * @param insecure whether any port may listen beyond loopback without API keys or TLS
  */
 public record SecuritySettings(
         @Nullable Path keysFile,
         @Nullable ServerKey serverKey,
-        int failuresPerSecond,
+
         @Nullable TlsFiles tls,
         boolean insecure) {
-    private static final int DEFAULT_FAILURES_PER_SECOND = 10;
-
-    /** Validates the settings. */
-    public SecuritySettings {
-        if (failuresPerSecond < 1 || failuresPerSecond > 1_000) {
-            throw NodeConfig.invalid("security.failures-per-s must be between 1 and 1000, but is " + failuresPerSecond);
-        }
-    }
 
     /** Creates settings without a server key, under which unprotected ports listen only on loopback. */
-    public SecuritySettings(@Nullable Path keysFile, int failuresPerSecond, @Nullable TlsFiles tls) {
-        this(keysFile, null, failuresPerSecond, tls, false);
+    public SecuritySettings(@Nullable Path keysFile, @Nullable TlsFiles tls) {
+        this(keysFile, null, tls, false);
     }
 
     /** Returns whether clients need an API key. */
@@ -63,6 +54,6 @@ public record SecuritySettings(
 
     /** Returns settings with all authentication disabled. */
     public static SecuritySettings none() {
-        return new SecuritySettings(null, DEFAULT_FAILURES_PER_SECOND, null);
+        return new SecuritySettings(null, null);
     }
 }

@@ -49,7 +49,7 @@ class NodeConfigFileTest {
         assertThat(config.memberIds()).containsExactly(0, 1);
         assertThat(config.dataDirectory()).isEqualTo(Path.of("/base/d1"));
         assertThat(config.syncPolicy()).isEqualTo(SyncPolicy.ASYNC);
-        assertThat(config.timing()).isEqualTo(new NodeTiming(20, 300, 7, 60_000));
+        assertThat(config.timing()).isEqualTo(new NodeTiming(20, 300, 7, 60_000, 0));
         assertThat(config.journal()).isEqualTo(new JournalSettings(16, 5));
         assertThat(config.aeron()).isEqualTo(new AeronSettings(true, "/dev/shm/x"));
         assertThat(config.limits().maxBatchPoints()).isEqualTo(10);
@@ -88,7 +88,7 @@ class NodeConfigFileTest {
                     sync: {policy: sometimes}                                | sync.policy
                     raft: {heartbeat-ms: 200}                                | election-timeout-ms
                     raft: {heartbeat-ms: 0}                                  | heartbeat-ms
-                    raft: {election-priority: 101}                           | raft.election-priority must be between 0 and 100
+                    raft: {election-priority: 101}                           | raft.election-priority: unknown key
                     raft: {lease-percent: 91}                                | raft.lease-percent must be between 0 and 90
                     journal: {back-end: direct}                              | is not one of write, mapped
                     journal: {segment-mib: 1}                                | journal.segment-mib
@@ -101,9 +101,7 @@ class NodeConfigFileTest {
                     http: {enabled: maybe}                                   | http.enabled: 'maybe' is not true or false
                     http: {port: 70000}                                      | http.port
                     tls: {certificate: x}                                    | must be set together
-                    limits: {max-dimension: 70000}                            | limits
                     limits: {max-points: 3}                                  | did you mean limits.max-
-                    security: {failures-per-s: 0}                            | security.failures-per-s
                     limits: {max-sessions: -2}                               | limits.max-sessions must be at least 1, but is -2
                     limits: {budget-mib: 0}                                  | limits.budget-mib must be at least 1, but is 0
                     limits: {max-k: 3000000000}                              | max-k: '3000000000' is not an integer of at most 2147483647
@@ -167,10 +165,10 @@ class NodeConfigFileTest {
                 data:    {directory: "d: #1"}
                 aeron:   {bind: "0.0.0.0:7", external: true, directory: "/dev/shm/it's"}
                 threads: {processors: {pipeline: 3, query: 0}}
-                limits:  {max-dimension: 512, in-flight-mib: 8, node-budget-mib: 100}
+                limits:  {in-flight-mib: 8, node-budget-mib: 100}
                 http:    {port: 0, plain-text: true}
                 tls:     {certificate: a.pem, key: a.key, ca: ca.pem}
-                security: {keys-file: keys, failures-per-s: 3}
+                security: {keys-file: keys}
                 """, BASE);
         assertThat(NodeConfigFile.parse(ConfigPrinter.print(config), BASE)).isEqualTo(config);
         NodeConfig defaults = NodeConfigFile.parse("{}", BASE);
@@ -198,9 +196,7 @@ class NodeConfigFileTest {
                 "http: {enabled: false, port: 80}",
                 "index: {enabled: false, builders: 7}",
                 "sync: {interval-ms: 5}",
-                "cluster: {groups: 2, initial-groups: 4}",
-                "aeron: {external: true, directory: x, driver-threads: shared}",
-                "security: {failures-per-s: 3}"
+                "cluster: {groups: 2, initial-groups: 4}"
             })
     void keyOfDisabledFeatureIsRejected(String yaml) {
         assertThatThrownBy(() -> NodeConfigFile.parse(yaml, BASE)).hasMessageContaining("has no effect because");

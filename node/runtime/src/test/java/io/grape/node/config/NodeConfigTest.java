@@ -27,22 +27,16 @@ class NodeConfigTest {
 
     @Test
     void raftSettingsArePassedToCore() throws IOException {
-        RaftTiming timing =
-                timingOf("raft: {heartbeat-ms: 20, election-timeout-ms: 300, election-priority: 30, lease-percent: 80,"
-                        + " commit-delay-ms: 5}");
+        RaftTiming timing = timingOf("raft: {heartbeat-ms: 20, election-timeout-ms: 300, lease-percent: 80}");
         assertThat(timing.heartbeatIntervalNs()).isEqualTo(20 * MS);
         assertThat(timing.electionTimeoutNs()).isEqualTo(300 * MS);
-        assertThat(timing.electionDelayNs())
-                .as("70 percent of the election timeout")
-                .isEqualTo(210 * MS);
         assertThat(timing.leaseNs()).isEqualTo(240 * MS);
-        assertThat(timing.commitDelayNs()).isEqualTo(5 * MS);
+        assertThat(timing.commitDelayNs()).isEqualTo(2 * MS);
     }
 
     @Test
-    void defaultsHaveNoElectionDelayOrLease() throws IOException {
+    void defaultsHaveNoLease() throws IOException {
         RaftTiming timing = timingOf("node: {id: 0}");
-        assertThat(timing.electionDelayNs()).isZero();
         assertThat(timing.leaseNs()).isZero();
     }
 

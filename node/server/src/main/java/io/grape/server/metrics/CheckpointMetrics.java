@@ -84,7 +84,7 @@ public final class CheckpointMetrics {
         sumGauge(
                 registrar,
                 "grape_snapshot_streams",
-                "Outgoing snapshot transfers in progress; limited by checkpoint.send-streams.",
+                "Outgoing snapshot transfers in progress; at most two.",
                 CheckpointCounters::activeStreams);
         sumGauge(
                 registrar,

@@ -16,8 +16,13 @@ public record SessionPolicy(
         LongSupplier sessionIds, Authenticator authenticator, int failuresPerSecond, LongSupplier clusterId) {
     private static final int DEFAULT_FAILURES_PER_SECOND = 10;
 
+    /** Creates a policy that answers ten failed authentications per second. */
+    public SessionPolicy(LongSupplier sessionIds, Authenticator authenticator, LongSupplier clusterId) {
+        this(sessionIds, authenticator, DEFAULT_FAILURES_PER_SECOND, clusterId);
+    }
+
     /** Returns a policy that accepts every client. */
     public static SessionPolicy unauthenticated(LongSupplier sessionIds) {
-        return new SessionPolicy(sessionIds, Authenticator.NONE, DEFAULT_FAILURES_PER_SECOND, () -> 0);
+        return new SessionPolicy(sessionIds, Authenticator.NONE, () -> 0);
     }
 }

@@ -1,7 +1,6 @@
 package io.grape.store.config;
 
 import io.grape.codecs.MessageLimits;
-import io.grape.model.Vector;
 import io.grape.model.schema.CollectionSchema;
 
 /**
@@ -15,7 +14,6 @@ import io.grape.model.schema.CollectionSchema;
  * @param maxSessions maximum number of open sessions
  * @param maxClients maximum number of clients in the deduplication table; the leader's value applies
  * @param maxCollections maximum number of collections; the leader's value applies
- * @param maxDimension maximum dimension of a new collection
  * @param inFlightBytes maximum size of uncommitted writes in a group's log
  * @param budgetBytes off-heap limit per collection
  * @param nodeBudgetBytes off-heap limit for all collections on the node
@@ -28,12 +26,9 @@ public record NodeLimits(
         int maxSessions,
         int maxClients,
         int maxCollections,
-        int maxDimension,
         long inFlightBytes,
         long budgetBytes,
         long nodeBudgetBytes) {
-    /** Maximum dimension of a collection. */
-    public static final int MAX_DIMENSION = Vector.MAX_DIMENSION;
 
     /** Maximum candidate list size of a graph search. */
     public static final int MAX_EF = CollectionSchema.MAX_EF;
@@ -63,10 +58,6 @@ public record NodeLimits(
         requireAtLeast("inFlightBytes", inFlightBytes, 32 * 1024);
         requireAtLeast("budgetBytes", budgetBytes, 1);
         requireAtLeast("nodeBudgetBytes", nodeBudgetBytes, 1);
-        if (maxDimension < 1 || maxDimension > MAX_DIMENSION) {
-            throw new IllegalArgumentException(
-                    "maxDimension must be between 1 and " + MAX_DIMENSION + ", but is " + maxDimension);
-        }
     }
 
     /** Returns the default limits. */
@@ -79,7 +70,6 @@ public record NodeLimits(
                 256,
                 4096,
                 MAX_COLLECTIONS,
-                MAX_DIMENSION,
                 64L << 20,
                 UNLIMITED_BYTES,
                 UNLIMITED_BYTES);

@@ -208,7 +208,7 @@ public final class StoredCheckpoints {
         return new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
                 directory + " contains no checkpoint. A node writes one on clean shutdown, and as configured by "
-                        + "checkpoint.entries, checkpoint.journal-mib and checkpoint.interval-s");
+                        + "checkpoint.entries and checkpoint.interval-s");
     }
 
     private static Summary summary(CheckpointManifest manifest) {

@@ -11,14 +11,11 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
-import io.grape.model.ModelException;
-import io.grape.model.Vector;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
-import io.grape.model.schema.VectorSpec;
 import io.grape.store.catalog.CatalogCost;
 import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
@@ -82,7 +79,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     public ErrorCode validate(RequestView request, StateMachine state, NodeLimits limits) {
         try {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
-            Edit edit = decode(request, limits.maxDimension());
+            Edit edit = decode(request);
             edit.options().forEach(StrictSchemas::checkOptions);
             CollectionDescriptor target = state.catalog().byId(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
@@ -102,8 +99,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 new CatalogEditor(state.catalog(), index, state.limits().maxCollections());
         CatalogEntry entry;
         try {
-            // The configured maximum may differ between replicas, so only the leader checks it.
-            decode(request, Vector.MAX_DIMENSION).applyTo(editor);
+            decode(request).applyTo(editor);
             entry = editor.finish();
             if (entry != null) {
                 CatalogCost.checkValues(state.catalog(), entry);
@@ -119,7 +115,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         outcome.effects().record(index, entry != null);
     }
 
-    private static Edit decode(RequestView request, int maxDimension) {
+    private static Edit decode(RequestView request) {
         int id = request.collectionId();
         return switch (request.operation()) {
             case CREATE_COLLECTION -> {
@@ -127,7 +123,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 String name = create.name();
                 Names.checkCollection(name);
                 CollectionSchema schema = LogDecoder.schema(create.schema());
-                schema.columns().forEach(column -> checkDimension(column.spec(), maxDimension));
                 yield new Create(name, schema, create.mustBeNew() == BooleanType.TRUE);
             }
             case DROP_COLLECTION -> editor -> editor.drop(id);
@@ -144,11 +139,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             case ALTER_COLLECTION -> {
                 List<SchemaChange> changes = LogDecoder.schemaChanges(
                         request.decode(new AlterCollectionDecoder()).changes());
-                for (SchemaChange change : changes) {
-                    if (change instanceof SchemaChange.AddVector add) {
-                        checkDimension(add.spec(), maxDimension);
-                    }
-                }
                 yield new Alter(id, changes);
             }
             case UPDATE_ALIASES -> {
@@ -158,13 +148,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");
         };
-    }
-
-    private static void checkDimension(VectorSpec spec, int maxDimension) {
-        if (spec.dimension() > maxDimension) {
-            throw ModelException.invalid("dimension is " + spec.dimension() + ", but must be between 1 and "
-                    + maxDimension + " (limits.max-dimension); use vectors with a dimension in that range");
-        }
     }
 
     private static ErrorCode reject(RequestView request, GrapeException cause) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class IndexSettingsTest {
     @Test
     void rejectsFewerRowsThanAGraphNeeds() {
-        assertThatThrownBy(() -> new IndexSettings(true, 255, 64, 1, IndexSettings.BacklogLimits.DEFAULT))
+        assertThatThrownBy(() -> new IndexSettings(true, 255, 1))
                 .hasMessageContainingAll("index.min-rows must be at least 256", "255");
     }
 }
