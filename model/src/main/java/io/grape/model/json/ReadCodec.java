@@ -18,14 +18,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ReadCodec {
     private ReadCodec() {}
 
-    /** Encodes a retrieval by id. */
-    public static ObjectNode encodeRetrieve(RetrieveRequest request) {
-        return QueryCodec.putSelectors(
-                QueryCodec.putShardKey(
-                        Trees.object("ids", Trees.array(request.ids(), PointCodec::encodeId)), request.shardKey()),
-                request.withPayload(),
-                request.withVectors());
-    }
     /** Decodes a retrieval by id. */
     public static RetrieveRequest decodeRetrieve(JsonNode tree) {
         Input in = Input.of(tree);
@@ -34,19 +26,6 @@ public final class ReadCodec {
                 QueryCodec.withPayload(in, PayloadSelector.ALL),
                 QueryCodec.withVectors(in),
                 QueryCodec.shardKey(in));
-    }
-    /** Encodes a scroll. */
-    public static ObjectNode encodeScroll(ScrollRequest request) {
-        ObjectNode tree = FilterCodec.put(
-                        QueryCodec.putShardKey(Trees.object(), request.shardKey()), "filter", request.filter())
-                .put("limit", request.limit());
-        if (request.offset() != null) {
-            tree.set("offset", PointCodec.encodeId(request.offset()));
-        }
-        if (request.orderBy() != null) {
-            tree.set("order_by", QueryCodec.encodeOrderBy(request.orderBy()));
-        }
-        return QueryCodec.putSelectors(tree, request.withPayload(), request.withVectors());
     }
     /** Decodes a scroll. */
     public static ScrollRequest decodeScroll(JsonNode tree) {
@@ -85,13 +64,6 @@ public final class ReadCodec {
                 in.get("limit").or(QueryRequest.DEFAULT_LIMIT, Input::count),
                 QueryCodec.shardKey(in));
     }
-    /** Encodes a matrix request. */
-    public static ObjectNode encodeMatrix(MatrixRequest request) {
-        return FilterCodec.put(QueryCodec.putShardKey(Trees.object(), request.shardKey()), "filter", request.filter())
-                .put("sample", request.sample())
-                .put("limit", request.limit())
-                .put("using", request.using());
-    }
     /** Decodes a matrix request. */
     public static MatrixRequest decodeMatrix(JsonNode tree) {
         Input in = Input.of(tree);
@@ -101,20 +73,6 @@ public final class ReadCodec {
                 in.get("using").or(Vector.DEFAULT_NAME, Input::string),
                 FilterCodec.filter(in.get("filter")),
                 QueryCodec.shardKey(in));
-    }
-    /** Encodes a grouped query. */
-    public static ObjectNode encodeGroups(GroupsRequest request) {
-        ObjectNode tree = QueryCodec.encode(request.query())
-                .set("group_by", Trees.scalar(request.groupBy()))
-                .put("group_size", request.groupSize());
-        GroupsRequest.Lookup lookup = request.lookup();
-        if (lookup != null) {
-            QueryCodec.putSelectors(
-                    tree.putObject("with_lookup").put("collection", lookup.collection()),
-                    lookup.withPayload(),
-                    lookup.withVectors());
-        }
-        return tree;
     }
     /** Decodes a grouped query. */
     public static GroupsRequest decodeGroups(JsonNode tree) {

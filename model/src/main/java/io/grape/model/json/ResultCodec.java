@@ -11,7 +11,6 @@ import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,10 +19,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ResultCodec {
     private ResultCodec() {}
 
-    /** Encodes a scored point, omitting an empty payload and empty vectors. */
-    public static ObjectNode encodeHit(Hit hit) {
-        return encodeHit(hit, PayloadSelector.NONE, VectorSelector.NONE);
-    }
     /** Encodes a scored point. The parts that the request selected are present even if they are empty. */
     public static ObjectNode encodeHit(Hit hit, PayloadSelector withPayload, VectorSelector withVectors) {
         return encodeRecord(hit, withPayload, withVectors)
@@ -44,18 +39,6 @@ public final class ResultCodec {
         }
         return Trees.putIfPresent(tree, "order_value", hit.orderValue());
     }
-    /** Decodes a scored point. */
-    public static Hit decodeHit(JsonNode tree) {
-        Input in = Input.of(tree);
-        return new Hit(
-                PointCodec.id(in.get("id")),
-                in.get("version").integer(),
-                in.get("score").float32(),
-                in.get("payload").payloadOrEmpty(),
-                in.get("vector").or(Map.of(), PointCodec::vectors),
-                in.get("order_value").orNull(Input::exactNumber),
-                in.get("shard_key").orNull(ShardKeyCodec::key));
-    }
     /** Encodes {@code {hits: [{value, count}]}}. */
     public static ObjectNode encodeFacets(List<FacetCount> counts) {
         return Trees.object(
@@ -64,13 +47,6 @@ public final class ResultCodec {
                         counts,
                         count -> Trees.object("value", Trees.scalar(count.value()))
                                 .put("count", count.count())));
-    }
-    /** Decodes {@code {hits: [{value, count}]}}. */
-    public static List<FacetCount> decodeFacets(JsonNode tree) {
-        return Input.of(tree)
-                .get("hits")
-                .list(in ->
-                        new FacetCount(in.get("value").key(), in.get("count").integer()));
     }
     /** Encodes the result of {@code request} as {@code {groups: [{id, hits, lookup}]}}. */
     public static ObjectNode encodeGroups(List<HitGroup> groups, GroupsRequest request) {

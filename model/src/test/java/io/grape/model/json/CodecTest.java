@@ -255,7 +255,7 @@ class CodecTest {
                 ScrollRequest.all()
                         .orderBy(Query.OrderBy.desc("a").startFrom(60_000_000))
                         .withVectors(VectorSelector.ALL));
-        new Syntax<>(ReadCodec::decodeRetrieve, ReadCodec::encodeRetrieve)
+        new Syntax<>(ReadCodec::decodeRetrieve, ClientSyntax::encodeRetrieve)
                 .check(
                         "{ids: [2, 1, 2], with_payload: {exclude: ['a']}}",
                         RetrieveRequest.of(2, 1).withPayload(PayloadSelector.exclude("a")));
@@ -263,9 +263,9 @@ class CodecTest {
                 .check(
                         "{key: 'a', limit: 2, filter: {must: {has_id: [1]}}}",
                         FacetRequest.of("a").limit(2).where(ONE));
-        new Syntax<>(ReadCodec::decodeMatrix, ReadCodec::encodeMatrix)
+        new Syntax<>(ReadCodec::decodeMatrix, ClientSyntax::encodeMatrix)
                 .check("{using: 'v'}", MatrixRequest.of(10, 3).using("v"));
-        new Syntax<GroupsRequest>(ReadCodec::decodeGroups, ReadCodec::encodeGroups)
+        new Syntax<GroupsRequest>(ReadCodec::decodeGroups, ClientSyntax::encodeGroups)
                 .check(
                         "{query: 1, group_by: 'a', with_lookup: 'c'}",
                         BY_ID.groupBy("a").lookup(GroupsRequest.Lookup.in("c")));
@@ -275,10 +275,10 @@ class CodecTest {
     @Test
     void results() {
         Hit hit = new Hit(ID, 2, 0.5f, Payloads.empty(), Map.of("", Vector.dense(1)), 4L);
-        new Syntax<Hit>(ResultCodec::decodeHit, ResultCodec::encodeHit)
+        new Syntax<Hit>(ClientSyntax::decodeHit, ClientSyntax::encodeHit)
                 .check("{id: 1, version: 2, score: 0.5, vector: [1], order_value: 4}", hit);
         assertThat(hit.vector()).containsExactly(1);
-        new Syntax<>(ResultCodec::decodeFacets, ResultCodec::encodeFacets)
+        new Syntax<>(ClientSyntax::decodeFacets, ResultCodec::encodeFacets)
                 .check("{hits: [{value: true, count: 2}]}", List.of(new FacetCount(true, 2)));
         DistanceMatrix matrix =
                 new DistanceMatrix(PointId.list(1, 5), List.of(new DistanceMatrix.Pair(PointId.of(5), ID, 0.1f)));

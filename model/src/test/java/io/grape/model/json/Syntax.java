@@ -31,7 +31,7 @@ record Syntax<T>(Function<JsonNode, T> decoder, Function<T, JsonNode> encoder) {
     static final Syntax<Filter> FILTER = new Syntax<>(FilterCodec::decode, FilterCodec::encode);
     static final Syntax<Update> UPDATE = new Syntax<>(UpdateCodec::decode, UpdateCodec::encode);
     static final Syntax<QueryRequest> QUERY = new Syntax<>(QueryCodec::decode, QueryCodec::encode);
-    static final Syntax<ScrollRequest> SCROLL = new Syntax<>(ReadCodec::decodeScroll, ReadCodec::encodeScroll);
+    static final Syntax<ScrollRequest> SCROLL = new Syntax<>(ReadCodec::decodeScroll, ClientSyntax::encodeScroll);
     static final Syntax<CollectionSchema> SCHEMA = new Syntax<>(SchemaCodec::decode, SchemaCodec::encode);
 
     private static final JsonMapper RELAXED = JsonMapper.builder()

@@ -18,14 +18,4 @@ public enum SyncPolicy {
     public String configName() {
         return name().toLowerCase(Locale.ROOT);
     }
-
-    /** Returns the policy with the given configuration name. */
-    public static SyncPolicy ofConfigName(String name) {
-        for (SyncPolicy policy : values()) {
-            if (policy.configName().equals(name)) {
-                return policy;
-            }
-        }
-        throw new IllegalArgumentException("sync policy must be force, async or none, not " + name);
-    }
 }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -362,8 +363,8 @@ class JournalRecoveryTest {
     @ValueSource(strings = {"async", "none"})
     void relaxedPoliciesTruncateAtFirstUnsyncedGap(String policy) throws IOException {
         Path directory = root.resolve(policy);
-        JournalConfig config =
-                Journals.smallConfig(directory, backEnd).withSyncPolicy(SyncPolicy.ofConfigName(policy), 1_000);
+        JournalConfig config = Journals.smallConfig(directory, backEnd)
+                .withSyncPolicy(SyncPolicy.valueOf(policy.toUpperCase(Locale.ROOT)), 1_000);
         try (Journal journal = Journal.open(config)) {
             for (int i = 0; i < 20; i++) {
                 append(journal.group(1), 1, 400);

@@ -79,7 +79,6 @@ public final class MigrationDriver implements PeriodicTask {
     private long lastPollNs;
     private long lastFullPollNs;
     private boolean hasPolled;
-    private volatile long alarmCount;
 
     /**
      * @param groups the groups hosted on this node
@@ -145,13 +144,6 @@ public final class MigrationDriver implements PeriodicTask {
         return groupId == PendingMigrationRequest.ABORT
                 || (groupId != HostedGroups.METADATA
                         && groups.router().table().groups().stream().anyMatch(group -> group.groupId() == groupId));
-    }
-
-    /**
-     * Returns how many times a destination's installed rows differed from the rows that it had verified. Thread-safe.
-     */
-    public long alarmCount() {
-        return alarmCount;
     }
 
     @Override
@@ -413,10 +405,8 @@ public final class MigrationDriver implements PeriodicTask {
         return offered ? 1 : 0;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean raiseAlarm(MigrationTable.Entry entry, boolean isRetry) {
         if (!isRetry) {
-            alarmCount++;
             LOG.error(
                     "Migration halted: shard={} migration={} source={} destination={}: the installed rows"
                             + " differ from the verified rows; the source stays sealed and keeps its rows",

@@ -280,11 +280,6 @@ public final class ReplyPublisher implements ResponseSender {
         return principal == null ? Principal.UNKNOWN : principal;
     }
 
-    /** Returns the number of dropped replies. Thread-safe. */
-    public long dropped() {
-        return recorder.dropped();
-    }
-
     private static String responseTooLarge(int length) {
         return "the response of " + length + " bytes exceeds the maximum of " + MessageLimits.MAX_REPLY_BYTES
                 + "; request fewer results";

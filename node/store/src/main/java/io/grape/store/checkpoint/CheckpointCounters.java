@@ -11,7 +11,6 @@ public final class CheckpointCounters {
     private volatile long lastIndex;
     private volatile long lastDurationNs;
     private volatile long maxStallNs;
-    private volatile long manifestBytes;
     private volatile long installed;
     private volatile long incomingBytes;
     private volatile long incomingTotalBytes;
@@ -48,11 +47,6 @@ public final class CheckpointCounters {
     /** Returns the longest time for which a capture blocked the apply thread. */
     public long maxStallNs() {
         return maxStallNs;
-    }
-
-    /** Returns the length of the newest manifest. */
-    public long manifestBytes() {
-        return manifestBytes;
     }
 
     /** Returns the number of snapshots installed. */
@@ -139,10 +133,9 @@ public final class CheckpointCounters {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void recordCheckpoint(long index, long durationNs, long bytes) {
+    void recordCheckpoint(long index, long durationNs) {
         lastIndex = index;
         lastDurationNs = durationNs;
-        manifestBytes = bytes;
         completed++;
     }
 

@@ -150,7 +150,7 @@ public final class Checkpointer implements AutoCloseable {
                 writtenIndex = written.index();
                 newest = written;
                 writer.removeReplaced(written, this::directoriesInUse);
-                counters.recordCheckpoint(written.index(), clock.nanoTime() - startNs, written.manifestBytes());
+                counters.recordCheckpoint(written.index(), clock.nanoTime() - startNs);
                 counters.setDurableAt(clock.nanoTime());
             }
         } catch (FaultException ex) {
