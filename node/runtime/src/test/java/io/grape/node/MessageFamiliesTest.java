@@ -9,7 +9,6 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PlainMessages;
 import io.grape.client.collection.Position;
 import io.grape.client.collection.QueryResult;
-import io.grape.client.collection.UpdateException;
 import io.grape.client.collection.WriteResult;
 import io.grape.client.feed.Change;
 import io.grape.codecs.GrapeException;
@@ -130,11 +129,7 @@ class MessageFamiliesTest {
                             result.replaced(),
                             result.duplicate(),
                             comparable(result.positions(), 0));
-                case GrapeException error ->
-                    List.of(
-                            "Exception",
-                            error.code(),
-                            error.getMessage());
+                case GrapeException error -> List.of("Exception", error.code(), error.getMessage());
                 case List<?> list ->
                     list.stream()
                             .map(element -> comparable(element, collectionId))
@@ -336,12 +331,14 @@ class MessageFamiliesTest {
 
     @Test
     void upsertWithAStaleSchemaReachesAVectorThatIsNoLongerDense() {
-        administer(admin -> admin.createCollection("redefined", 2, Metric.DOT).addVector("other", VectorSpec.dense(1, Metric.DOT)));
+        administer(admin ->
+                admin.createCollection("redefined", 2, Metric.DOT).addVector("other", VectorSpec.dense(1, Metric.DOT)));
         same("redefined", points -> points.upsert(Point.of(1, new float[2])));
         administer(admin -> admin.on("redefined").dropVector(""));
         administer(admin -> admin.on("redefined").addVector("", VectorSpec.multi(2, Metric.DOT)));
 
-        assertThat(same("redefined", points -> points.upsert(Point.of(2, new float[2])))).doesNotContain("Exception");
+        assertThat(same("redefined", points -> points.upsert(Point.of(2, new float[2]))))
+                .doesNotContain("Exception");
         assertSamePoints("redefined");
     }
 

@@ -236,14 +236,13 @@ public final class CollectionBinding {
         @SuppressWarnings("FutureReturnValueIgnored") // The dependent stages only forward outcomes.
         void start(CollectionInfo used, List<Update> resolved) {
             WriteCall call = new WriteCall(router, StrictMode.requestHash(nameHash, used.schema()), result::isDone);
-CompletableFuture<WriteResult> attempt;
+            CompletableFuture<WriteResult> attempt;
             try {
                 StrictRules strict = StrictRules.of(used.schema(), source);
                 if (strict != null) {
                     strict.checkUpdates(resolved);
                 }
-                attempt = call
-                        .start(UpdateWrite.of(used, resolved, router.table()));
+                attempt = call.start(UpdateWrite.of(used, resolved, router.table()));
             } catch (ModelException invalid) {
                 if (!SCHEMA_ERRORS.contains(invalid.code())) {
                     throw invalid;
@@ -260,9 +259,7 @@ CompletableFuture<WriteResult> attempt;
                     result.complete(value);
                 } else if (failure instanceof GrapeException error && mayHaveMoved(error)) {
                     restartInBackground(() -> retarget(used, error, deadlineNs));
-                } else if (failure instanceof UpdateException error
-                        && call.hasStaleVector()
-                        && error.hadNoEffect()) {
+                } else if (failure instanceof UpdateException error && call.hasStaleVector() && error.hadNoEffect()) {
                     restartInBackground(() -> withNewSchema(used, error));
                 } else {
                     result.completeExceptionally(failure);

@@ -51,7 +51,7 @@ public final class WriteCall {
     /** Cleared once a part is applied, because the rest of the update must then go to the same collection. */
     private volatile long nameHash;
 
-private volatile boolean hasStaleVector;
+    private volatile boolean hasStaleVector;
 
     /**
      * Creates a call in which each part has the router's time limit.
@@ -78,8 +78,10 @@ private volatile boolean hasStaleVector;
         return future;
     }
 
-/** Returns whether a group lacked the dense vector for which the cached schema made a part an {@code Upsert}. */
-public boolean hasStaleVector() { return hasStaleVector; }
+    /** Returns whether a group lacked the dense vector for which the cached schema made a part an {@code Upsert}. */
+    public boolean hasStaleVector() {
+        return hasStaleVector;
+    }
 
     /** Replaces one active lane, or the initial count, with a lane for each group or unordered part. */
     private void startLanes(List<Write.Part> parts, long deadlineNs) {
@@ -216,8 +218,10 @@ public boolean hasStaleVector() { return hasStaleVector; }
                 splitAgain();
             } else {
                 boolean isVectorError = code == ErrorCode.UNKNOWN_VECTOR || code == ErrorCode.DIMENSION_MISMATCH;
-if (isVectorError && parts.element().request().operation() == Operation.UPSERT) { hasStaleVector = true; }
-fail(new GrapeException(code, message));
+                if (isVectorError && parts.element().request().operation() == Operation.UPSERT) {
+                    hasStaleVector = true;
+                }
+                fail(new GrapeException(code, message));
             }
         }
 

@@ -60,7 +60,7 @@ class WriteAdmissionTest {
         byte[] tooLong = new byte[ShardKey.MAX_BYTES + 2];
         tooLong[0] = 1;
         for (byte[] key : List.of(new byte[] {0}, new byte[] {2, 'a'}, new byte[10], tooLong)) {
-            assertThat(admitDelete(KEYED, key, 1)).isIn(ErrorCode.MALFORMED_MESSAGE, ErrorCode.VALIDATION_FAILED);
+            assertThat(admitDelete(KEYED, key, 1)).isIn(ErrorCode.MALFORMED_REQUEST, ErrorCode.VALIDATION_FAILED);
         }
         assertThat(admitDelete(KEYED, KEY, 1)).isEqualTo(ErrorCode.OK);
     }
