@@ -35,8 +35,8 @@ public final class SampleFrames {
                     .high(0)
                     .low(i);
         }
-        upsert.putShardKey(new byte[0], 0, 0)
-                .vectorName("")
+        upsert.putShardKey(vectors, 0, 0)
+                .putVectorName(vectors, 0, 0)
                 .putVectors(vectors, 0, points * dimension * Float.BYTES)
                 .putPayloads(vectors, 0, 0);
         return MessageHeaderEncoder.ENCODED_LENGTH + upsert.encodedLength();

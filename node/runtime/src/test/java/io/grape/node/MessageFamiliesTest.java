@@ -286,9 +286,7 @@ class MessageFamiliesTest {
                     .contains("Exception");
         }
         for (String key : List.of("\ud83d", "k".repeat(100_000))) {
-            same(
-                    "invalid",
-                    points -> points.query(nearest(1, 1).where(Filter.field("a").eq(key))));
+
             same(
                     "invalid",
                     points -> points.upsert(
@@ -298,6 +296,15 @@ class MessageFamiliesTest {
         same("invalid", points -> points.query(nearest(1, 1).using("absent")));
         same("invalid", points -> points.withShardKey(ShardKey.of(1)).query(nearest(1, 1)));
         same("invalid", points -> points.query(nearest(1, 1).ef(Integer.MAX_VALUE)));
+        same(
+                "invalid",
+                points -> points.query(nearest(1, 1).where(Filter.field("a").eq("k".repeat(100_000)))));
+        // The two encoders word this error differently.
+        QueryRequest unpaired = nearest(1, 1).where(Filter.field("a").eq("\ud83d"));
+        assertThat(List.of(plain, general))
+                .map(side -> side.observe("invalid", points -> points.query(unpaired))
+                        .toString())
+                .allMatch(error -> error.contains("MALFORMED_REQUEST, the value cannot be encoded"));
         same("invalid", points -> points.upsert(List.of()));
         same("invalid", points -> points.retrieveAsync(RetrieveRequest.of()).join());
         assertSamePoints("invalid");
@@ -316,12 +323,6 @@ class MessageFamiliesTest {
                 VectorSpec.dense(2, Metric.EUCLIDEAN),
                 VectorSpec.multi(2, Metric.DOT),
                 VectorSpec.dense(3, Metric.DOT))) {
-            administer(admin -> admin.on("stale").addVector("", spec));
-            callEverything("stale");
-            administer(admin -> admin.on("stale").dropVector(""));
-        }
-        for (VectorSpec spec : List.of(
-                VectorSpec.multi(2, Metric.DOT), VectorSpec.dense(2, Metric.DOT), VectorSpec.dense(3, Metric.DOT))) {
             administer(admin -> admin.dropCollection("stale"));
             administer(admin ->
                     admin.createCollection("stale", CollectionSchema.empty().withVector("", spec)));
@@ -330,16 +331,30 @@ class MessageFamiliesTest {
     }
 
     @Test
-    void upsertWithAStaleSchemaReachesAVectorThatIsNoLongerDense() {
-        administer(admin ->
-                admin.createCollection("redefined", 2, Metric.DOT).addVector("other", VectorSpec.dense(1, Metric.DOT)));
-        same("redefined", points -> points.upsert(Point.of(1, new float[2])));
-        administer(admin -> admin.on("redefined").dropVector(""));
-        administer(admin -> admin.on("redefined").addVector("", VectorSpec.multi(2, Metric.DOT)));
+    void eachCallNoticesThatItsVectorWasRedefined() {
+        VectorSpec original = VectorSpec.dense(2, Metric.DOT);
+        administer(admin -> admin.createCollection("redefined", 2, Metric.DOT).addVector("v", original));
+        List<Function<CollectionClient, ?>> calls = List.of(
+                points -> points.upsert(Point.of(1).vector("v", 1e9f, 2)),
+                points -> points.queryAsync(nearest(1, 0).using("v")).join(),
+                points -> points.retrieve(RetrieveRequest.of(1).withVectors(VectorSelector.of("v"))));
+        for (VectorSpec spec : List.of(VectorSpec.multi(2, Metric.DOT), VectorSpec.dense(3, Metric.DOT))) {
+            for (Function<CollectionClient, ?> call : calls) {
+                redefine(original);
+                same("redefined", points -> points.describe().schema());
+                redefine(spec);
+                String outcome = same("redefined", call);
+                assertThat(spec.dimension() == 3 || !outcome.contains("Exception"))
+                        .as(outcome)
+                        .isTrue();
+                assertSamePoints("redefined");
+            }
+        }
+    }
 
-        assertThat(same("redefined", points -> points.upsert(Point.of(2, new float[2]))))
-                .doesNotContain("Exception");
-        assertSamePoints("redefined");
+    private static void redefine(VectorSpec spec) {
+        administer(admin -> admin.on("redefined").dropVector("v"));
+        administer(admin -> admin.on("redefined").addVector("v", spec));
     }
 
     @Test

@@ -75,15 +75,11 @@ final class ProposedWrite {
         return points;
     }
 
-    UpsertDecoder upsert() {
-        return request.decode(upsert);
-    }
-
     /** Returns the number of points that count for indexing back-pressure, from which bulk loads are exempt. */
     @HotPath
     int pointsToIndex() {
         return switch (operation()) {
-            case UPSERT -> upsert().isBulk() == BooleanType.TRUE ? 0 : request.pointCount();
+            case UPSERT -> request.decode(upsert).isBulk() == BooleanType.TRUE ? 0 : request.pointCount();
             case UPDATE -> Math.min(request.decode(update).vectorPoints(), request.length());
             default -> 0;
         };

@@ -8,9 +8,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
-import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
-import io.grape.query.update.PointDraft;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.apply.StorageAllowance;
 import io.grape.store.capacity.DiskSpaceMonitor;
@@ -48,7 +46,7 @@ public final class StorageAdmission {
                 checkRows(
                         write,
                         limits,
-                        plainPointBytes(write.upsert().dimension()),
+                        request.length() / request.pointCount(),
                         request.hasShardKey() ? write.points().keyedId(0).toBytes().length : 0);
             case IMPORT_ROWS -> checkRows(write, limits, importedRowBytes(request), 0);
             case UPDATE -> allowUpdate(write, limits);
@@ -70,9 +68,10 @@ public final class StorageAdmission {
     }
 
     /**
-     * Checks the budgets and the disk. The writes in flight are assumed to have points like those of this one.
+     * Checks the budgets and the disk. The pending writes are assumed to have points like those of this one. The rest
+     * of the in-flight limit is reserved as for an {@code Update}, so that both are rejected at the same fill level.
      *
-     * @param pointBytes the minimum size of a point in the message
+     * @param pointBytes the average size of a point in the message
      * @param keyBytes what each row stores about its shard key, which the message holds only once
      */
     @HotPath
@@ -81,8 +80,13 @@ public final class StorageAdmission {
         DataStateMachine state = write.group().data();
         long bytes =
                 request.length() + limits.maxInFlightBytes() + state.shards().incomingBytes();
-        long points = bytes / pointBytes;
-        ErrorCode code = write.collection().store().checkCapacity(points, bytes + points * keyBytes);
+        long actualBytes = request.length()
+                + state.pendingWrites().bytes()
+                + state.shards().incomingBytes();
+        long pendingPoints = Math.min(actualBytes, bytes) / pointBytes;
+        long points = pendingPoints
+                + Math.max(0, bytes - actualBytes) / write.collection().fixedRowBytes();
+        ErrorCode code = write.collection().store().checkCapacity(points, bytes + pendingPoints * keyBytes);
         if (code != ErrorCode.OK) {
             return request.reject(code, describeLimit(code, write.collection(), limits.node(), points));
         }
@@ -94,7 +98,7 @@ public final class StorageAdmission {
         RequestView request = write.request();
         DataStateMachine state = write.group().data();
         Collection collection = write.collection();
-        ErrorCode space = checkDisk(request, state, collection, PointDraft.fixedRowBytes(collection.schema()), 0);
+        ErrorCode space = checkDisk(request, state, collection, collection.fixedRowBytes(), 0);
         // An update without vectors may need no space, which its allowance decides.
         if (space == ErrorCode.BACK_PRESSURE || (space != ErrorCode.OK && write.pointsToIndex() > 0)) {
             return space;
@@ -124,9 +128,7 @@ public final class StorageAdmission {
 
     /** Returns the error that an ordinary write to the collection would get on this node, or null. */
     public static @Nullable GrapeException probe(DataStateMachine state, Collection collection, NodeLimits limits) {
-        long pointBytes = collection.dimension() > 0
-                ? plainPointBytes(collection.dimension())
-                : PointDraft.fixedRowBytes(collection.schema());
+        long pointBytes = collection.fixedRowBytes();
         long bytes =
                 Math.min(PROBE_BYTES, limits.inFlightBytes()) + state.shards().incomingBytes();
         long maxBytes = bytes + limits.inFlightBytes();
@@ -137,12 +139,6 @@ public final class StorageAdmission {
         return fitsDisk(collection, bytes, pointBytes)
                 ? null
                 : new GrapeException(ErrorCode.STORAGE_FULL, describeDisk(collection, bytes, pointBytes));
-    }
-
-    /** Returns the size of a point without a payload in a plain upsert. */
-    @HotPath
-    private static long plainPointBytes(int dimension) {
-        return UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) dimension * Float.BYTES;
     }
 
     @HotPath
@@ -179,7 +175,7 @@ public final class StorageAdmission {
         // Read the total first. An update that finishes in between then counts twice instead of not at all.
         long total = state.stores().updatedBytes().get();
         long incoming = state.shards().incomingBytes();
-        long rowBytes = PointDraft.fixedRowBytes(collection.schema());
+        long rowBytes = collection.fixedRowBytes();
         // Every group on the node may be about to apply the same operation.
         int groups = estimateGroups(state.shards());
         CollectionStore store = collection.store();

@@ -7,6 +7,7 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.platform.HotPath;
 import io.grape.query.StorageColumns;
+import io.grape.query.update.PointDraft;
 import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Column;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ public final class Collection extends CollectionDescriptor {
     private final CollectionStore store;
     private final @Nullable Column defaultColumn;
     private final DenseVector[] denseVectors;
+    private final long fixedRowBytes;
     private final long[] nameHashes;
     private final @Nullable StrictLimits strictLimits;
 
@@ -31,6 +33,7 @@ public final class Collection extends CollectionDescriptor {
         super(definition);
         this.strictLimits = strictLimits;
         this.store = store;
+        this.fixedRowBytes = PointDraft.fixedRowBytes(definition.schema());
         VectorColumn vector = definition.schema().denseDefault();
         this.denseVectors = definition.schema().columns().stream()
                 .filter(column -> column.spec().kind() == VectorSpec.Kind.DENSE)
@@ -52,6 +55,11 @@ public final class Collection extends CollectionDescriptor {
     /** Returns the limits of strict mode, or null unless it is enabled. */
     public @Nullable StrictLimits strictLimits() {
         return strictLimits;
+    }
+
+    /** Returns the estimated storage that every row needs, whichever values it has. */
+    public long fixedRowBytes() {
+        return fixedRowBytes;
     }
 
     /** Returns the local store. */

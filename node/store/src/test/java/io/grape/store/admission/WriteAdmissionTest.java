@@ -86,4 +86,17 @@ class WriteAdmissionTest {
         assertThat(admitDelete(KEYED, KEY, 1)).isEqualTo(ErrorCode.OK);
         assertThat(replica.machine.pendingWrites().bytes()).isPositive();
     }
+
+    @Test
+    void tinyPointsFillTheBudgetOnlyIfTheyAreInFlight() {
+        long inFlightBytes = 192 << 20;
+        var leader = new TestAdmission(inFlightBytes);
+        Requests upsert = new Requests().upsert(1, 3, 0, UNKEYED, 0, false, new float[100][1]);
+        RequestView request = new RequestView();
+        request.tryWrap(upsert.buffer(), 0, upsert.length());
+        assertThat(leader.validate(request, replica.machine)).isEqualTo(ErrorCode.OK);
+
+        replica.machine.pendingWrites().add(inFlightBytes);
+        assertThat(leader.validate(request, replica.machine)).isEqualTo(ErrorCode.MEMORY_LIMIT);
+    }
 }
