@@ -28,6 +28,7 @@ public final class Load {
     private final TimedRequest request;
     private @Nullable Runnable poll;
     private long drainTimeoutNs = TimeUnit.MINUTES.toNanos(1);
+    private LatencyListener listener = (_, _) -> {};
     private long nextNumber;
 
     /** Sends one request. An exception counts as its failure. */
@@ -42,6 +43,13 @@ public final class Load {
     public interface TimedRequest {
         /** Sends the request that was scheduled for {@code dueNs}, on the scale of {@link System#nanoTime}. */
         CompletableFuture<?> send(long number, long dueNs);
+    }
+
+    /** Receives each successful request, on the thread that completes it. */
+    @FunctionalInterface
+    public interface LatencyListener {
+        /** Reports the latency of the request that was scheduled {@code dueNs} after the start of the run. */
+        void onResponse(long dueNs, long latencyNs);
     }
 
     private Load(long intervalNs, int window, TimedRequest request) {
@@ -79,6 +87,12 @@ public final class Load {
     /** Makes the sender run {@code action} repeatedly instead of parking, for clients that have to be polled. */
     public Load polling(Runnable action) {
         poll = action;
+        return this;
+    }
+
+    /** Sets the listener, and returns this load. */
+    public Load listener(LatencyListener value) {
+        listener = value;
         return this;
     }
 
@@ -169,7 +183,9 @@ public final class Load {
 
         private void complete(long dueNs, @Nullable Throwable failure) {
             if (failure == null) {
-                latencyNs.recordValue(Math.clamp(elapsedNs() - dueNs, 0, MAX_LATENCY_NS));
+                long tookNs = Math.clamp(elapsedNs() - dueNs, 0, MAX_LATENCY_NS);
+                latencyNs.recordValue(tookNs);
+                listener.onResponse(dueNs, tookNs);
             } else {
                 firstFailure.compareAndSet("", failure.toString());
             }

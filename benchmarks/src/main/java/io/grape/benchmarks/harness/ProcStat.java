@@ -45,6 +45,12 @@ public record ProcStat(double cpuSeconds, long residentBytes, long majorFaults) 
                 ticks / TICKS_PER_SECOND, field(status, "VmRSS") << 10, Long.parseLong(fields[MAJOR_FAULTS_FIELD]));
     }
 
+    /** Returns the CPU time in the {@code stat} file of a thread. */
+    static double ownCpuSeconds(String stat) {
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        return (Long.parseLong(fields[UTIME_FIELD]) + Long.parseLong(fields[UTIME_FIELD + 1])) / TICKS_PER_SECOND;
+    }
+
     /** Returns the total CPU time of processes and their descendants. */
     public static double totalCpuSeconds(List<Long> pids) {
         return sumWithDescendants(pids, pid -> of(pid).cpuSeconds());

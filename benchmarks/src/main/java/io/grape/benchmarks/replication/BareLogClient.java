@@ -10,6 +10,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Client of a {@link BareLogMember}. Like Grape's client, it receives acknowledgements on its own thread. */
 final class BareLogClient implements LogClient {
+    /** Ids wrap around, because the bare store has no id map that could grow. */
+    private static final int ID_COUNT = 8192;
+
     private record Pending(long endPosition, CompletableFuture<Void> commit) {}
 
     private final Queue<Pending> pending = new ConcurrentLinkedQueue<>();
@@ -38,7 +41,7 @@ final class BareLogClient implements LogClient {
         position += entry.capacity();
         pending.add(new Pending(position, commit));
         try {
-            BareLogMember.writeAll(leader, BareLogStore.encode(entry, (int) (number % GrapeLogClient.ID_COUNT)));
+            BareLogMember.writeAll(leader, BareLogStore.encode(entry, (int) (number % ID_COUNT)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -15,10 +15,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Grape client. Sends each entry through the full write path as a single-point upsert whose vector has the entry
- * size. Entries are acknowledged after commit and apply. Point ids wrap around to keep the collection small.
+ * size. Entries are acknowledged after commit and apply. Every point is new, so the id map keeps growing.
  */
 final class GrapeLogClient implements LogClient {
-    static final int ID_COUNT = 8192;
 
     /** Long enough for the members to start on a busy machine. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(90);
@@ -57,7 +56,7 @@ final class GrapeLogClient implements LogClient {
     public CompletableFuture<?> append(long number) {
         vector[0] = (float) number;
         batch.clear();
-        batch.add(number % ID_COUNT, vector);
+        batch.add(number, vector);
         return CallbackFuture.send(reply -> callbacks.upsert(collection, batch, reply));
     }
 

@@ -4,6 +4,7 @@ import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Fork;
 import io.grape.benchmarks.harness.Outcome;
+import io.grape.benchmarks.harness.RoleCpu;
 import io.grape.benchmarks.replication.Workload.Trial;
 import io.grape.benchmarks.report.LineChart;
 import io.grape.benchmarks.report.LineChart.Axis;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,29 +48,33 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
     private static final List<String> PEERS = List.of("log-only", "bare-store", "aeron-cluster");
 
     @Option(names = "--rates", split = ",", paramLabel = "N", description = "Open-loop rates in entries per second.")
-    private List<Integer> rates = List.of(1000, 5000);
+    private List<Integer> rates = List.of(5000);
 
     @Option(
             names = "--windows",
             split = ",",
             paramLabel = "N",
             description = "Closed-loop limits on entries in flight.")
-    private List<Integer> windows = List.of(1, 64, 256, 1024);
+    private List<Integer> windows = List.of(1024);
 
     @Option(
             names = "--load-percent",
             split = ",",
             description = "Open-loop rates as percentages of each system's peak.")
-    private List<Integer> loadPercents = List.of(50, 80);
+    private List<Integer> loadPercents = List.of(50);
 
     @Option(names = "--sizes", split = ",", paramLabel = "BYTES", description = "Entry sizes.")
-    private List<Integer> sizes = List.of(64, 512, 1024, 3072);
+    private List<Integer> sizes = List.of(512);
 
     @Option(names = "--policies", split = ",", description = "Sync policies: force (fsync) or none (page cache).")
-    private List<String> policies = List.of("force", "none");
+    private List<String> policies = List.of("force");
 
-    @Option(names = "--peers", split = ",", paramLabel = "NAME", description = "Systems to compare with Grape.")
-    private List<String> peers = PEERS;
+    @Option(
+            names = "--peers",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Any of log-only, bare-store and aeron-cluster.")
+    private List<String> peers = List.of("log-only", "aeron-cluster");
 
     @Option(names = "--no-peers", description = "Benchmark Grape only.")
     private boolean noPeers;
@@ -79,13 +85,16 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
     private int groups = 1;
 
     @Option(names = "--rounds", description = "Number of rounds per system.")
-    private int rounds = 4;
+    private int rounds = 3;
 
-    @Option(names = "--seconds", description = "Duration of each measurement.")
-    private double seconds = 5;
+    @Option(names = "--rate-seconds", description = "Duration of the measurement at each of --rates.")
+    private double rateSeconds = 60;
+
+    @Option(names = "--seconds", description = "Duration of each other measurement.")
+    private double seconds = 10;
 
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time before the first measurement.")
-    private double warmUpSeconds = 60;
+    private double warmUpSeconds = 30;
 
     @Option(names = "--idle", description = "Idle strategy: backoff, yield or busy-spin.")
     private String idleStrategy = "backoff";
@@ -112,6 +121,8 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
                 List.of(4),
                 "--load-percent",
                 List.of(50),
+                "--rate-seconds",
+                0.3,
                 "--seconds",
                 0.3,
                 "--warm-up",
@@ -124,7 +135,8 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
     protected void measure(Path home) throws IOException {
         List<String> systems = new ArrayList<>(noPeers ? List.of() : peers);
         systems.addFirst("grape");
-        Workload workload = new Workload(sizes, rates, windows, loadPercents, seconds, warmUpSeconds, idleStrategy);
+        Workload workload =
+                new Workload(sizes, rates, windows, loadPercents, rateSeconds, seconds, warmUpSeconds, idleStrategy);
         Duration timeout = CONNECT_TIMEOUT.plusSeconds(Math.round(2 * workload.totalSeconds()));
         for (String policy : policies) {
             Map<String, List<Trial>> trials = new LinkedHashMap<>();
@@ -139,6 +151,7 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
             }
             for (int size : sizes) {
                 publish(report(policy, size, trials), "replication-" + policy + "-" + size);
+                publish(cpuReport(size, trials), "replication-" + policy + "-" + size + "-cpu");
             }
         }
     }
@@ -180,22 +193,25 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
                 .metadata(
                         "saturation",
                         "a system's highest closed-loop throughput in the round; percentages of it run open loop")
-                .metadata("rounds", rounds + " interleaved, " + seconds + " s per trial, new processes in each round")
+                .metadata(
+                        "rounds",
+                        rounds + " interleaved, " + rateSeconds + " s per fixed rate, " + seconds
+                                + " s per other trial, new processes in each round")
                 .metadata("Grape groups", groups == 0 ? "one per node" : Integer.toString(groups))
                 .metadata(
                         "Grape",
-                        "upsert of one vector of the entry size, acknowledged after commit and apply; no indexing")
+                        "upsert of one new point of the entry size, acknowledged after commit and apply; no indexing")
                 .metadata(
                         "Aeron Cluster",
                         "message of the entry size, acknowledged with 8 bytes by the clustered service")
-                .metadata("processor time", "user and system time of the three members and the client")
+                .metadata("processor time", "user and system time of the three members together")
                 .metadata("warm-up", warmUpSeconds + " s");
         Map<String, Outcome> atFixedRates = new LinkedHashMap<>();
         trialsBySystem.forEach((system, trials) -> {
             for (Trial trial : trials) {
                 if (trial.entryBytes() == size) {
                     String name = system + ", " + trial.level();
-                    addRound(report.round(name), trial.outcome(), trial.cpuSeconds());
+                    addRound(report.round(name), trial.outcome(), trial.cpu());
                     if (name.endsWith("/s")) {
                         atFixedRates.merge(name, trial.outcome(), Outcome::plus);
                     }
@@ -211,10 +227,44 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
                 chart.add(name, 100 / (100 - percentile), outcome.percentileUs(percentile));
             }
         });
+        addTimeline(report, size, trialsBySystem);
         return report;
     }
 
-    private static void addRound(Report.Row row, Outcome outcome, double cpuSeconds) {
+    private static void addTimeline(Report report, int size, Map<String, List<Trial>> trialsBySystem) {
+        LineChart chart = report.chart(
+                "Commit latency over time",
+                Axis.linear("seconds, with the rounds one after another"),
+                Axis.logarithmic("p99 of each second (ms)"));
+        Map<String, Integer> elapsedSeconds = new HashMap<>();
+        trialsBySystem.forEach((system, trials) -> {
+            for (Trial trial : trials) {
+                if (trial.entryBytes() == size && trial.level().endsWith("/s")) {
+                    String name = system + ", " + trial.level();
+                    trial.latencyNsBySecond().stream()
+                            .filter(second -> second.getTotalCount() > 0)
+                            .forEach(second -> chart.add(
+                                    name,
+                                    elapsedSeconds.merge(name, 1, Integer::sum),
+                                    second.getValueAtPercentile(99) / 1e6));
+                }
+            }
+        });
+    }
+
+    private static Report cpuReport(int size, Map<String, List<Trial>> trialsBySystem) {
+        Report report = new Report("CPU time by thread role, entries of " + size + " B");
+        trialsBySystem.forEach((system, trials) -> trials.stream()
+                .filter(trial -> trial.entryBytes() == size)
+                .forEach(trial -> trial.cpu()
+                        .addRound(
+                                report,
+                                system + ", " + trial.level(),
+                                trial.outcome().responses())));
+        return report;
+    }
+
+    private static void addRound(Report.Row row, Outcome outcome, RoleCpu cpu) {
         row.higher("entries/s", 0, outcome.responsesPerSecond())
                 .lower("p50 us", 0, outcome.percentileUs(50))
                 .lower("p99 us", 0, outcome.percentileUs(99))
@@ -222,7 +272,8 @@ public final class ReplicationBenchmark extends ClusterBenchmark {
                 .lower("p99.99 us", 0, outcome.percentileUs(99.99))
                 .lower("max ms", 1, outcome.percentileMs(100))
                 .lower("not acknowledged", 0, (double) outcome.failed())
-                .lower("CPU us/entry", 1, 1e6 * cpuSeconds / outcome.responses())
+                .lower("server CPU us/entry", 1, 1e6 * cpu.serverSeconds() / outcome.responses())
+                .lower("client CPU us/entry", 1, 1e6 * cpu.clientSeconds() / outcome.responses())
                 .info("CPU steal %", 1, outcome.stealPercent());
     }
 }

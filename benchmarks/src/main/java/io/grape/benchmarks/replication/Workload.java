@@ -3,12 +3,16 @@ package io.grape.benchmarks.replication;
 import io.grape.benchmarks.harness.Fork;
 import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Outcome;
-import io.grape.benchmarks.harness.ProcStat;
+import io.grape.benchmarks.harness.RoleCpu;
 import io.grape.transport.driver.IdleMode;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.DoubleSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.SynchronizedHistogram;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -19,7 +23,8 @@ import org.agrona.concurrent.IdleStrategy;
  * @param rates open-loop rates in entries per second
  * @param windows closed-loop limits on entries in flight
  * @param loadPercents open-loop rates as percentages of the highest closed-loop throughput
- * @param seconds duration of each trial
+ * @param rateSeconds duration of each trial at one of the {@code rates}
+ * @param seconds duration of each other trial
  * @param warmUpSeconds duration of the warm-up before the first trial
  * @param idleStrategy idle strategy of members and client: backoff, yield or busy-spin
  */
@@ -28,6 +33,7 @@ record Workload(
         List<Integer> rates,
         List<Integer> windows,
         List<Integer> loadPercents,
+        double rateSeconds,
         double seconds,
         double warmUpSeconds,
         String idleStrategy)
@@ -36,11 +42,12 @@ record Workload(
     private static final double WARM_UP_PASS_SECONDS = 10;
 
     /** The result of one trial, with the CPU time of the members and the client. */
-    record Trial(int entryBytes, String level, Outcome outcome, double cpuSeconds) implements Serializable {}
+    record Trial(int entryBytes, String level, Outcome outcome, RoleCpu cpu, List<Histogram> latencyNsBySecond)
+            implements Serializable {}
 
     /** Returns the planned duration of the warm-up and all trials. */
     double totalSeconds() {
-        return warmUpSeconds + entrySizes.size() * levelCount() * seconds;
+        return warmUpSeconds + entrySizes.size() * (rates.size() * (rateSeconds - seconds) + levelCount() * seconds);
     }
 
     private int levelCount() {
@@ -50,38 +57,36 @@ record Workload(
     /** Returns the task of the client process. */
     Fork.Task<List<Trial>> task(Fork.Task<LogClient> connector, List<Long> memberPids) {
         return () -> {
-            List<Long> pids = new ArrayList<>(memberPids);
-            pids.add(ProcessHandle.current().pid());
             try (LogClient client = connector.call()) {
-                return run(client, () -> ProcStat.totalCpuSeconds(pids));
+                return run(client, memberPids);
             }
         };
     }
 
-    List<Trial> run(LogClient client, DoubleSupplier cpuSeconds) {
+    List<Trial> run(LogClient client, List<Long> memberPids) {
         // Prepare every entry size up front: a new request type after the warm-up would cause deoptimization.
         entrySizes.forEach(client::setEntryBytes);
-        Runner runner = new Runner(client, cpuSeconds);
+        Runner runner = new Runner(client, memberPids);
         for (double left = warmUpSeconds; left > 0; left -= WARM_UP_PASS_SECONDS) {
             for (int size : entrySizes) {
                 runner.warmUp(size, Math.min(left, WARM_UP_PASS_SECONDS) / entrySizes.size());
             }
         }
         List<Trial> trials = new ArrayList<>();
-        entrySizes.forEach(size -> trials.addAll(runner.runLevels(size, seconds)));
+        entrySizes.forEach(size -> trials.addAll(runner.runLevels(size, rateSeconds, seconds)));
         return trials;
     }
 
     private final class Runner {
         private final IdleStrategy idle = IdleMode.of(idleStrategy).newStrategy();
         private final LogClient client;
-        private final DoubleSupplier cpuSeconds;
+        private final List<Long> memberPids;
         private final Load.Request append;
         private long nextEntry;
 
-        Runner(LogClient client, DoubleSupplier cpuSeconds) {
+        Runner(LogClient client, List<Long> memberPids) {
             this.client = client;
-            this.cpuSeconds = cpuSeconds;
+            this.memberPids = memberPids;
             this.append = _ -> client.append(nextEntry++);
         }
 
@@ -89,13 +94,14 @@ record Workload(
         void warmUp(int size, double duration) {
             int window = windows.stream().reduce(WARM_UP_WINDOW, Math::max);
             runTrial(size, "warm-up", Load.closed(window, append), duration / 2);
-            runLevels(size, duration / 2 / levelCount());
+            double each = duration / 2 / levelCount();
+            runLevels(size, each, each);
         }
 
-        List<Trial> runLevels(int size, double duration) {
+        List<Trial> runLevels(int size, double rateDuration, double duration) {
             List<Trial> trials = new ArrayList<>();
             for (int rate : rates) {
-                trials.add(runTrial(size, rate + "/s", Load.open(rate, append), duration));
+                trials.add(runTrial(size, rate + "/s", Load.open(rate, append), rateDuration));
             }
             double saturation = 0;
             for (int window : windows) {
@@ -111,9 +117,14 @@ record Workload(
 
         private Trial runTrial(int size, String level, Load load, double duration) {
             client.setEntryBytes(size);
-            double cpuBefore = cpuSeconds.getAsDouble();
+            List<Histogram> bySecond = Stream.<Histogram>generate(() -> new SynchronizedHistogram(2))
+                    .limit((long) duration + 1)
+                    .toList();
+            load.listener((dueNs, latencyNs) ->
+                    bySecond.get((int) TimeUnit.NANOSECONDS.toSeconds(dueNs)).recordValue(latencyNs));
+            Supplier<RoleCpu> cpu = RoleCpu.start(memberPids);
             Outcome outcome = load.polling(() -> idle.idle(client.poll())).run(duration);
-            return new Trial(size, level, outcome, cpuSeconds.getAsDouble() - cpuBefore);
+            return new Trial(size, level, outcome, cpu.get(), bySecond);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Outcome;
 import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.harness.ProcStat;
+import io.grape.benchmarks.harness.RoleCpu;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.stores.VectorStore.Api;
 import io.grape.benchmarks.vectors.data.Corpus;
@@ -15,12 +16,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /** The measurements of one store, each of which adds columns to the rows of its APIs. Not thread-safe. */
 final class StoreWorkload implements AutoCloseable {
     static final int IN_FLIGHT = 4;
 
-    private static final int ROUNDS = 3;
+    static final int ROUNDS = 3;
 
     private final ExecutorService writers = Executors.newFixedThreadPool(IN_FLIGHT);
     private final VectorStore store;
@@ -73,8 +75,8 @@ final class StoreWorkload implements AutoCloseable {
         apis.forEach((name, api) -> report.row(name).higher("recall@10", 3, corpus.recall(api::search)));
     }
 
-    /** Warms up every API and then measures them in alternating rounds, so that none benefits from its position. */
-    void measureSearches(int warmUpSearches, double seconds) {
+    /** Warms up every API in alternating rounds, so that none benefits from its position. */
+    void warmUp(int warmUpSearches) {
         for (int round = 0; round < ROUNDS; round++) {
             apis.forEach((name, api) -> {
                 Outcome warmUp = Load.serial(number -> search(api, number))
@@ -83,22 +85,29 @@ final class StoreWorkload implements AutoCloseable {
                 report.round(name).higher("searches/s in warm-up", 0, warmUp.responsesPerSecond());
             });
         }
-        for (int round = 0; round < ROUNDS; round++) {
-            apis.forEach((name, api) -> {
-                double cpuBefore = ProcStat.totalCpuSeconds(store.pids());
-                Outcome serial = Load.serial(number -> search(api, number))
-                        .run(seconds / ROUNDS)
-                        .requireSuccess();
-                double cpuSeconds = ProcStat.totalCpuSeconds(store.pids()) - cpuBefore;
-                report.round(name)
-                        .lower("p50 us", 0, serial.percentileUs(50))
-                        .lower("server CPU us", 0, 1e6 * cpuSeconds / serial.responses());
-            });
-        }
-        // Concurrency takes new paths through the server, whose compilation must not count as the CPU time of a search.
-        for (int round = 0; round < ROUNDS; round++) {
-            apis.forEach((name, api) -> report.round(name).higher("searches/s", 0, throughput(api, seconds / ROUNDS)));
-        }
+    }
+
+    /** Runs one round of searches, one at a time, and adds the CPU time of each thread role to {@code roles}. */
+    void measureLatency(double seconds, Report roles) {
+        apis.forEach((name, api) -> {
+            Supplier<RoleCpu> meter = RoleCpu.start(store.pids());
+            Outcome serial =
+                    Load.serial(number -> search(api, number)).run(seconds).requireSuccess();
+            RoleCpu cpu = meter.get();
+            report.round(name)
+                    .lower("p50 us", 0, serial.percentileUs(50))
+                    .lower("server CPU us", 0, 1e6 * cpu.serverSeconds() / serial.responses())
+                    .lower("client CPU us", 0, 1e6 * cpu.clientSeconds() / serial.responses());
+            cpu.addRound(roles, name, serial.responses());
+        });
+    }
+
+    /** Runs one round of concurrent searches. */
+    void measureThroughput(double seconds) {
+        apis.forEach((name, api) -> report.round(name).higher("searches/s", 0, throughput(api, seconds)));
+    }
+
+    void measureMemory() {
         report.row(names().getFirst()).lower("MiB", 0, ProcStat.proportionalBytes(store.pids()) / ProcStat.MIB);
     }
 

@@ -12,14 +12,19 @@ import io.grape.cli.OptionRules;
 import io.grape.testbed.process.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs the same dataset and workloads against each vector store, sequentially on the same machine. */
+/** Runs the same dataset and workloads against each vector store. All stay up, so that their searches alternate. */
 @Command(
         name = "stores",
         description = {
@@ -64,6 +69,11 @@ public final class StoresBenchmark extends ClusterBenchmark {
     @Mixin
     private Datasets datasets;
 
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final List<StoreWorkload> workloads = new ArrayList<>();
+    /** Measurements that replace the points, and so follow the searches. */
+    private final List<Runnable> reloads = new ArrayList<>();
+
     private Corpus corpus;
     private Report report;
 
@@ -103,41 +113,55 @@ public final class StoresBenchmark extends ClusterBenchmark {
                         "k 10 with payloads; p50 us and server CPU one at a time; searches/s with "
                                 + StoreWorkload.IN_FLIGHT + " in flight")
                 .metadata("width", "smallest ef that reaches recall " + targetRecall);
-        for (Target target : noPeers ? List.of(Target.GRAPE, Target.CLUSTER) : targets) {
-            progress("Measuring %s", target);
-            Path directory = Directories.recreate(home.resolve("store"));
-            switch (target) {
-                case GRAPE -> measureGrape(1, directory);
-                case CLUSTER -> measureGrape(3, directory);
-                case REDIS -> measurePeer(target, peers.redis(directory, set));
-                case POSTGRES -> measurePeer(target, peers.postgres(directory, set));
+        try {
+            for (Target target : noPeers ? List.of(Target.GRAPE, Target.CLUSTER) : targets) {
+                progress("Loading %s", target);
+                Path directory = Directories.recreate(home.resolve(target.name().toLowerCase(Locale.ROOT)));
+                switch (target) {
+                    case GRAPE -> prepareGrape(1, directory);
+                    case CLUSTER -> prepareGrape(3, directory);
+                    case REDIS -> preparePeer(target, peers.redis(directory, set));
+                    case POSTGRES -> preparePeer(target, peers.postgres(directory, set));
+                }
             }
+            measureSearches();
+            reloads.forEach(Runnable::run);
+        } finally {
+            CloseHelper.closeAll(resources);
         }
         publish(report, "stores");
     }
 
-    private void measureGrape(int nodes, Path directory) throws IOException {
-        try (BenchCluster cluster = BenchCluster.ofNodes(nodes).start(directory)) {
-            if (nodes == 1) {
-                measureIdle(cluster);
-            }
-            try (GrapeStore store = new GrapeStore(cluster, corpus.set());
-                    StoreWorkload workload = new StoreWorkload(store, corpus, report)) {
-                workload.load(workload.names().getFirst(), corpus.rowCount());
-                store.finishIndexing();
-                measureSearches(workload, warmUpSearches);
-                // The APIs share most of the write path, so all of them run once before any is timed.
-                progress("Loading through each API");
-                for (String name : workload.names()) {
-                    store.clear();
-                    workload.load(name, Math.min(WARM_UP_ROWS, corpus.rowCount()));
-                }
-                for (String name : workload.names()) {
-                    store.clear();
-                    cluster.awaitQuiet();
-                    workload.measureLoad(name);
-                }
-            }
+    private <T extends AutoCloseable> T register(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private void prepareGrape(int nodes, Path directory) throws IOException {
+        BenchCluster cluster =
+                register(BenchCluster.ofNodes(nodes).set("groups", 0).start(directory));
+        if (nodes == 1) {
+            measureIdle(cluster);
+        }
+        GrapeStore store = register(new GrapeStore(cluster, corpus.set()));
+        StoreWorkload workload = register(new StoreWorkload(store, corpus, report));
+        workload.load(workload.names().getFirst(), corpus.rowCount());
+        store.finishIndexing();
+        prepareSearches(workload, warmUpSearches);
+        reloads.add(() -> measureLoads(cluster, store, workload));
+    }
+
+    /** The APIs share most of the write path, so all of them run once before any is timed. */
+    private void measureLoads(BenchCluster cluster, GrapeStore store, StoreWorkload workload) {
+        progress("Loading through each API");
+        for (String name : workload.names()) {
+            store.clear();
+            workload.load(name, Math.min(WARM_UP_ROWS, corpus.rowCount()));
+        }
+        for (String name : workload.names()) {
+            store.clear();
+            cluster.awaitQuiet();
+            workload.measureLoad(name);
         }
     }
 
@@ -153,21 +177,33 @@ public final class StoresBenchmark extends ClusterBenchmark {
         publish(idle, "stores-idle");
     }
 
-    private void measurePeer(Target target, @Nullable VectorStore store) {
+    private void preparePeer(Target target, @Nullable VectorStore store) {
         if (store == null) {
             report.metadata("left out: " + target, "not installed, or without support for this dataset's vectors");
             return;
         }
-        try (store;
-                StoreWorkload workload = new StoreWorkload(store, corpus, report)) {
-            workload.measureLoad(workload.names().getFirst());
-            measureSearches(workload, Math.ceilDiv(warmUpSearches, PEER_WARM_UP_DIVISOR));
-        }
+        StoreWorkload workload = register(new StoreWorkload(register(store), corpus, report));
+        workload.measureLoad(workload.names().getFirst());
+        prepareSearches(workload, Math.ceilDiv(warmUpSearches, PEER_WARM_UP_DIVISOR));
     }
 
-    private void measureSearches(StoreWorkload workload, int warmUp) {
-        progress("Searching");
+    private void prepareSearches(StoreWorkload workload, int warmUp) {
         workload.tune(targetRecall);
-        workload.measureSearches(warmUp, seconds);
+        workload.warmUp(warmUp);
+        workloads.add(workload);
+    }
+
+    private void measureSearches() throws IOException {
+        progress("Searching");
+        Report roles = new Report("CPU time of a search by thread role");
+        for (int round = 0; round < StoreWorkload.ROUNDS; round++) {
+            workloads.forEach(workload -> workload.measureLatency(seconds / StoreWorkload.ROUNDS, roles));
+        }
+        // Concurrency takes new paths through the server, whose compilation must not count as the CPU time of a search.
+        for (int round = 0; round < StoreWorkload.ROUNDS; round++) {
+            workloads.forEach(workload -> workload.measureThroughput(seconds / StoreWorkload.ROUNDS));
+        }
+        workloads.forEach(StoreWorkload::measureMemory);
+        publish(roles, "stores-cpu");
     }
 }

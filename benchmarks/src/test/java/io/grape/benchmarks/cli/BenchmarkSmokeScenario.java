@@ -49,7 +49,7 @@ class BenchmarkSmokeScenario {
 
     @Test
     void replicationCommitsEntriesInEveryLoadMode() throws Exception {
-        CommandResult result = bench("replication --quick --policies force --dir DIR");
+        CommandResult result = bench("replication --quick --peers log-only,bare-store,aeron-cluster --dir DIR");
 
         for (String row : List.of(
                 "Grape, force, 100/s",
@@ -58,7 +58,7 @@ class BenchmarkSmokeScenario {
                 "Aeron Cluster",
                 "Bare storing log")) {
             assertThat(result.tableValue(row, "p50 us")).as(row).isPositive();
-            assertThat(result.tableValue(row, "CPU us/entry")).as(row).isPositive();
+            assertThat(result.tableValue(row, "server CPU us/entry")).as(row).isPositive();
         }
     }
 

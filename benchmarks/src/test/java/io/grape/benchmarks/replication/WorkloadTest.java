@@ -39,9 +39,10 @@ class WorkloadTest {
 
     @Test
     void loadPercentIsRelativeToSaturationAtSameEntrySize() {
-        Workload workload = new Workload(List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0.02, "yield");
+        Workload workload =
+                new Workload(List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0.02, 0.02, "yield");
 
-        List<Outcome> outcomes = workload.run(new PolledClient(), () -> 0).stream()
+        List<Outcome> outcomes = workload.run(new PolledClient(), List.of()).stream()
                 .map(Workload.Trial::outcome)
                 .toList();
 
