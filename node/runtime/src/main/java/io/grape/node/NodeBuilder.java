@@ -22,6 +22,7 @@ import io.grape.node.config.JoinedConfig;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.node.config.ThreadingMode;
+import io.grape.query.trace.RequestTracer;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftLimits;
@@ -299,7 +300,7 @@ final class NodeBuilder {
                     applyAgent(pipeline, replicas()),
                     notifier,
                     probe,
-                    maintenanceAgents(pipeline, replicas()));
+                    maintenanceAgents(pipeline, replicas(), node.queries().tracer()));
             probes.add(probe);
         }
         return probes;
@@ -517,11 +518,11 @@ final class NodeBuilder {
                 clock);
     }
 
-    private List<Agent> maintenanceAgents(Pipeline pipeline, LocalReplicas replicas) {
+    private List<Agent> maintenanceAgents(Pipeline pipeline, LocalReplicas replicas, RequestTracer tracer) {
         Journal journal = pipeline.journal();
         List<Agent> writeTriggered = List.of(
                 telemetry.createProgressTimer(
-                        replicas.map(pipeline.id(), LocalReplicas.Replica::view), pipeline.table()),
+                        replicas.map(pipeline.id(), LocalReplicas.Replica::view), pipeline.consensus(), clock, tracer),
                 JournalMaintenance.of(journal, pipeline.table()));
         var compaction = replicas.map(pipeline.id(), replica -> replica.agents().compaction());
         return List.of(

@@ -5,9 +5,10 @@ import io.grape.node.assembly.Pipeline;
 import io.grape.node.assembly.ReplicaLifecycle;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.Inodes;
+import io.grape.query.trace.RequestTracer;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalSyncAgent;
-import io.grape.raft.pipeline.GroupTable;
+import io.grape.raft.pipeline.ConsensusAgent;
 import io.grape.server.events.Events;
 import io.grape.server.metrics.AeronCounters;
 import io.grape.server.metrics.CheckpointMetrics;
@@ -138,8 +139,10 @@ final class NodeTelemetry {
     }
 
     /** Creates the agent that measures the commit and apply latency of a pipeline. */
-    ProgressTimer createProgressTimer(Supplier<List<GroupView>> bySlot, GroupTable table) {
-        timers.add(new ProgressTimer(bySlot, table.visited(), SystemNanoClock.INSTANCE, Events::leadership));
+    ProgressTimer createProgressTimer(
+            Supplier<List<GroupView>> bySlot, ConsensusAgent consensus, NanoClock clock, RequestTracer tracer) {
+        timers.add(new ProgressTimer(bySlot, consensus.groups().visited(), clock, tracer, Events::leadership));
+        consensus.setProposalListener(timers.getLast());
         return timers.getLast();
     }
 

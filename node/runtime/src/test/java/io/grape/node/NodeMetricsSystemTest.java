@@ -47,6 +47,7 @@ class NodeMetricsSystemTest {
                     .contains("grape_request_seconds_count{kind=\"search\",outcome=\"ok\"} 1")
                     .contains("grape_shards{state=\"ok\"} 1024.0")
                     .containsPattern("grape_commit_seconds_count [1-9]")
+                    .containsPattern("grape_commit_stage_seconds_count.stage=.sync.. [1-9]")
                     .containsPattern("grape_journal_sync_seconds_count\\{pipeline=\"0\"} [1-9]")
                     .containsPattern("grape_store_bytes [1-9]")
                     .contains("jvm_memory_used_bytes", "jvm_threads_current")

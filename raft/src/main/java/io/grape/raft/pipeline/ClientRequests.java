@@ -55,8 +55,9 @@ final class ClientRequests {
         sink.onRejected(event.sessionId, event.correlationId, RequestSink.STORAGE_FULL, groups.nodeId());
     }
 
+    /** Returns the index of the new entry, or a negative number after rejecting the request. */
     @HotPath
-    void propose(RaftGroup group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
+    long propose(RaftGroup group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
         long index = group.propose(EntryType.COMMAND.value(), body, offset, event.length, nowNs, output);
         if (index < 0) {
             counters.countRejectedProposal();
@@ -64,6 +65,7 @@ final class ClientRequests {
         } else {
             counters.countProposal();
         }
+        return index;
     }
 
     @HotPath

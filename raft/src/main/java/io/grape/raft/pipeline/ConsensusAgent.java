@@ -69,6 +69,7 @@ public final class ConsensusAgent implements Agent {
     private final long sleepNs;
     private final EventPoller.Handler<InboundSlot> onEvent = this::onEvent;
 
+    private ProposalListener proposals = (_, _, _, _, _, _) -> {};
     private TickWheel wheel;
     private long nowNs;
     private long arenaEnd;
@@ -131,6 +132,11 @@ public final class ConsensusAgent implements Agent {
         for (int slot = 0; slot < groups.count(); slot++) {
             wheel.schedule(slot, groups.at(slot).group.nextDueNs());
         }
+    }
+
+    /** Sets the listener. Call before the pipeline thread starts. */
+    public void setProposalListener(ProposalListener listener) {
+        proposals = listener;
     }
 
     /** Returns the groups. */
@@ -338,7 +344,10 @@ public final class ConsensusAgent implements Agent {
         } else if (writer.isStorageFull()) {
             requests.rejectStorageFull(event);
         } else {
-            requests.propose(groups.at(slot).group, event, body, offset, nowNs);
+            long index = requests.propose(groups.at(slot).group, event, body, offset, nowNs);
+            if (index >= 0) {
+                proposals.onProposed(slot, index, body, offset, event.length, nowNs);
+            }
             dirty.add(slot);
         }
     }

@@ -97,6 +97,7 @@ public final class GroupSlot implements ReadGate {
             publishLeadership();
         }
         status.updateProgress(log.lastIndex(), group.durableIndex(), group.commitIndex());
+        status.updateWritten(log.writtenIndex());
         if (status.commitConflicts() != group.counters().commitConflicts()) {
             publishConflicts();
         }

@@ -16,6 +16,7 @@ public final class GroupStatus {
     private volatile long readyIndex = Long.MAX_VALUE;
     private volatile long lastIndex;
     private volatile long durableIndex;
+    private volatile long writtenIndex;
     private volatile long commitIndex;
     private volatile long commitConflicts;
 
@@ -55,6 +56,11 @@ public final class GroupStatus {
     /** Returns the last index of the local log. */
     public long lastIndex() {
         return lastIndex;
+    }
+
+    /** Returns the last index that is written to the journal, but not necessarily synced. */
+    public long writtenIndex() {
+        return writtenIndex;
     }
 
     /** Returns the last index that is locally durable under the sync policy. */
@@ -111,6 +117,12 @@ public final class GroupStatus {
         }
         if (newCommitIndex != commitIndex) {
             commitIndex = newCommitIndex;
+        }
+    }
+
+    void updateWritten(long index) {
+        if (index != writtenIndex) {
+            writtenIndex = index;
         }
     }
 }

@@ -39,6 +39,10 @@ public final class RequestTracer {
     private final AtomicLong suppressed = new AtomicLong();
 
     private final RateLimiter lines = new RateLimiter(1e9 / LINE_INTERVAL_NS, BURST_LINES * LINE_INTERVAL_NS);
+    /** Commits have their own limit, so that a bulk load hides no slow read. One stall delays many, so there is no burst. */
+    private final RateLimiter commitLines = new RateLimiter(1e9 / LINE_INTERVAL_NS, LINE_INTERVAL_NS);
+
+    private final AtomicLong suppressedCommits = new AtomicLong();
 
     /**
      * Creates a tracer. All arguments must be thread-safe.
@@ -77,9 +81,21 @@ public final class RequestTracer {
     void onSlowRequest(RequestTrace trace, long nowNs) {
         slowRequests.incrementAndGet();
         if (lines.tryAcquire(1, nowNs)) {
-            log.accept("Slow request: " + trace.describe(nowNs) + " suppressed=" + suppressed.getAndSet(0));
+            log(trace.describe(nowNs), suppressed);
         } else {
             suppressed.incrementAndGet();
         }
+    }
+
+    void onSlowCommit(CommitTrace trace, long nowNs) {
+        if (commitLines.tryAcquire(1, nowNs)) {
+            log(trace.describe(nowNs), suppressedCommits);
+        } else {
+            suppressedCommits.incrementAndGet();
+        }
+    }
+
+    private void log(String description, AtomicLong omitted) {
+        log.accept("Slow request: " + description + " suppressed=" + omitted.getAndSet(0));
     }
 }

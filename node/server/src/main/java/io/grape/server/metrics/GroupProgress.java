@@ -14,8 +14,11 @@ interface GroupProgress {
     /** Returns the current term. */
     long term();
 
-    /** Returns the index of the last entry in the local log. */
-    long lastIndex();
+    /** Returns the last index that is written to the journal. */
+    long writtenIndex();
+
+    /** Returns the last index that is durable under the sync policy. */
+    long durableIndex();
 
     /** Returns the local commit index. */
     long commitIndex();

@@ -33,8 +33,13 @@ public record GroupView(
     }
 
     @Override
-    public long lastIndex() {
-        return status.lastIndex();
+    public long writtenIndex() {
+        return status.writtenIndex();
+    }
+
+    @Override
+    public long durableIndex() {
+        return status.durableIndex();
     }
 
     @Override
@@ -45,6 +50,11 @@ public record GroupView(
     @Override
     public long applied() {
         return appliedIndex.getAsLong();
+    }
+
+    /** Returns the index of the last entry in the local log. */
+    public long lastIndex() {
+        return status.lastIndex();
     }
 
     /** Returns the number of committed entries not yet applied. */

@@ -1,31 +1,45 @@
 package io.grape.server.metrics;
 
+import io.grape.codecs.RequestView;
 import io.grape.platform.HotPath;
+import io.grape.query.trace.CommitTrace;
+import io.grape.query.trace.CommitTrace.Stage;
+import io.grape.query.trace.RequestTracer;
+import io.grape.raft.pipeline.ProposalListener;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.grape.store.group.PerReplica;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Samples commit and apply latency, and counts leadership changes.
+ * Times the stages of each commit, and counts leadership changes.
  *
  * <p>Runs after the consensus agent in each duty cycle, and polls the groups that the agent visited or that are still
- * applying. The newest entry of a cycle is timestamped, and its latency is recorded when the commit index and then
- * the applied index reach it. The resolution is therefore one duty cycle. Only leaders take samples, because a
- * follower cannot observe when an entry was proposed.
+ * applying. A {@link CommitTrace} moves to its next stage when the group's progress reaches its index, so the resolution is
+ * one duty cycle. Only leaders take samples, because a follower cannot observe when an entry was proposed.
  *
- * <p>Confined to the pipeline thread. Does not allocate.
+ * <p>Confined to the pipeline thread. Does not allocate in steady state.
  */
-public final class ProgressTimer implements Agent {
+public final class ProgressTimer implements Agent, ProposalListener {
     private static final int MAX_PENDING_SAMPLES = 256;
 
     private final PerReplica<GroupProgress, GroupState> states;
     private final ReadySlots visited;
     private final NanoClock clock;
+    private final RequestTracer tracer;
+    private final RequestView write = new RequestView();
+    private final Deque<CommitTrace> unused = new ArrayDeque<>();
+    private final Map<Stage, LatencyRecorder> stageLatencies = new EnumMap<>(Stage.class);
     private final LatencyRecorder commitLatency = new LatencyRecorder();
     private final LatencyRecorder applyLatency = new LatencyRecorder();
 
@@ -40,20 +54,23 @@ public final class ProgressTimer implements Agent {
         void onLeadershipChange(int groupId, long term, int leaderNodeId, boolean isLocal);
     }
 
-    /** A group's ring of pending samples and its last observed leadership state. */
+    /** A group's traces in each stage, oldest first, and its last observed leadership state. */
     private static final class GroupState {
         private final GroupProgress group;
-        private final long[] indexes = new long[MAX_PENDING_SAMPLES];
-        private final long[] startTimesNs = new long[MAX_PENDING_SAMPLES];
-        private long sampledCount;
-        private long committedCount;
-        private long appliedCount;
+        private final Deque<CommitTrace> appending = new ArrayDeque<>();
+        private final Deque<CommitTrace> syncing = new ArrayDeque<>();
+        private final Deque<CommitTrace> replicating = new ArrayDeque<>();
+        private final Deque<CommitTrace> applying = new ArrayDeque<>();
         private long term;
         private int leaderNodeId = -1;
         private boolean isLeader;
 
         GroupState(GroupProgress group) {
             this.group = group;
+        }
+
+        int pending() {
+            return appending.size() + syncing.size() + replicating.size() + applying.size();
         }
     }
 
@@ -63,17 +80,23 @@ public final class ProgressTimer implements Agent {
      * @param groups the pipeline's groups
      * @param visited indexes into {@code groups} of those that may have changed
      * @param clock monotonic clock
+     * @param tracer logs slow commits
      * @param listener notified of leadership changes
      */
     public ProgressTimer(
             Supplier<? extends List<? extends GroupProgress>> groups,
             ReadySlots visited,
             NanoClock clock,
+            RequestTracer tracer,
             Listener listener) {
         this.states = new PerReplica<>(groups, GroupState::new);
         this.visited = visited;
         this.clock = clock;
         this.listener = listener;
+        this.tracer = tracer;
+        for (Stage stage : Stage.values()) {
+            stageLatencies.put(stage, new LatencyRecorder());
+        }
     }
 
     /** Registers the latency and leadership metrics, summed over the timers of all pipelines. */
@@ -91,6 +114,16 @@ public final class ProgressTimer implements Agent {
                 List.of(),
                 () -> timers.stream()
                         .map(timer -> new LabelledRecorder(Labels.EMPTY, timer.applyLatency))
+                        .toList());
+        registrar.latencyHistogram(
+                "grape_commit_stage_seconds",
+                "Time that writes spend on the leader by stage (queue, append, sync, replication, apply),"
+                        + " sampled once per duty cycle.",
+                List.of("stage"),
+                () -> timers.stream()
+                        .flatMap(timer -> timer.stageLatencies.entrySet().stream())
+                        .map(stage -> new LabelledRecorder(
+                                Labels.of("stage", stage.getKey().label()), stage.getValue()))
                         .toList());
         registrar.counter(
                 "grape_raft_elections_won_total",
@@ -117,7 +150,7 @@ public final class ProgressTimer implements Agent {
             GroupState state = bySlot.get(slot);
             poll(state, nowNs);
             // Poll again: progress on the apply thread does not mark the group as visited.
-            if (state.appliedCount < state.committedCount) {
+            if (!state.applying.isEmpty()) {
                 visited.add(slot);
             }
         }
@@ -137,35 +170,56 @@ public final class ProgressTimer implements Agent {
         }
     }
 
+    @Override
+    @HotPath
+    public void onProposed(int slot, long index, DirectBuffer command, int offset, int length, long cycleNs) {
+        List<GroupState> bySlot = states.get();
+        if (slot >= bySlot.size() || !write.tryWrap(command, offset, length)) {
+            return;
+        }
+        GroupState state = bySlot.get(slot);
+        CommitTrace latest = state.appending.peekLast();
+        if ((latest == null || !latest.tryAdd(write, index, cycleNs)) && state.pending() < MAX_PENDING_SAMPLES) {
+            CommitTrace trace = unusedTrace();
+            trace.begin(write, state.group.groupId(), index, cycleNs);
+            endStage(trace, Stage.QUEUE, cycleNs);
+            state.appending.add(trace);
+        }
+    }
+
+    private CommitTrace unusedTrace() {
+        return unused.isEmpty() ? new CommitTrace(tracer) : unused.removeLast();
+    }
+
     @HotPath
     private void updateSamples(GroupState state, long nowNs) {
-        long lastIndex = state.group.lastIndex();
-        long lastSampledIndex = state.sampledCount == 0 ? 0 : state.indexes[ringIndex(state.sampledCount - 1)];
-        if (lastIndex > lastSampledIndex && state.sampledCount - state.appliedCount < MAX_PENDING_SAMPLES) {
-            state.indexes[ringIndex(state.sampledCount)] = lastIndex;
-            state.startTimesNs[ringIndex(state.sampledCount)] = nowNs;
-            state.sampledCount++;
-        }
-        long commitIndex = state.group.commitIndex();
-        while (state.committedCount < state.sampledCount
-                && state.indexes[ringIndex(state.committedCount)] <= commitIndex) {
-            commitLatency.record(nowNs - state.startTimesNs[ringIndex(state.committedCount)]);
-            state.committedCount++;
-        }
-        long appliedIndex = state.group.applied();
-        while (state.appliedCount < state.committedCount
-                && state.indexes[ringIndex(state.appliedCount)] <= appliedIndex) {
-            applyLatency.record(nowNs - state.startTimesNs[ringIndex(state.appliedCount)]);
-            state.appliedCount++;
+        GroupProgress group = state.group;
+        long commitIndex = group.commitIndex();
+        advance(state.appending, Stage.APPEND, group.writtenIndex(), state.syncing, nowNs);
+        advance(state.syncing, Stage.SYNC, Math.max(group.durableIndex(), commitIndex), state.replicating, nowNs);
+        advance(state.replicating, Stage.REPLICATION, commitIndex, state.applying, nowNs);
+        advance(state.applying, Stage.APPLY, group.applied(), unused, nowNs);
+    }
+
+    @HotPath
+    private void advance(Deque<CommitTrace> from, Stage stage, long reachedIndex, Deque<CommitTrace> to, long nowNs) {
+        while (!from.isEmpty() && from.getFirst().lastIndex() <= reachedIndex) {
+            endStage(from.getFirst(), stage, nowNs);
+            to.add(from.removeFirst());
         }
     }
 
     @HotPath
-    private static int ringIndex(long sequence) {
-        return (int) (sequence & (MAX_PENDING_SAMPLES - 1));
+    private void endStage(CommitTrace trace, Stage stage, long nowNs) {
+        Objects.requireNonNull(stageLatencies.get(stage)).record(trace.endStage(stage, nowNs));
+        if (stage == Stage.REPLICATION) {
+            commitLatency.record(nowNs - trace.appendedNs());
+        } else if (stage == Stage.APPLY) {
+            applyLatency.record(nowNs - trace.appendedNs());
+        }
     }
 
-    /** Discards pending samples, whose entries may be overwritten, and excludes existing entries from sampling. */
+    /** Discards pending samples, whose entries may be overwritten. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void onLeadershipChange(GroupState state, boolean isLeader, long term, int leaderNodeId) {
         if (isLeader && !state.isLeader) {
@@ -180,10 +234,8 @@ public final class ProgressTimer implements Agent {
         state.isLeader = isLeader;
         state.term = term;
         state.leaderNodeId = leaderNodeId;
-        state.indexes[0] = state.group.lastIndex();
-        state.sampledCount = 1;
-        state.committedCount = 1;
-        state.appliedCount = 1;
+        List.of(state.appending, state.syncing, state.replicating, state.applying)
+                .forEach(Deque::clear);
         listener.onLeadershipChange(state.group.groupId(), term, leaderNodeId, isLeader);
     }
 

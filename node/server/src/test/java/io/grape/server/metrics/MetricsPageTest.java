@@ -48,7 +48,9 @@ public class MetricsPageTest {
         new QueryMetrics(1, new QueryCounters(), RequestTracer.untimed(), () -> 0).register(registrar);
         new GroupMetrics(List::of).register(registrar);
         ProgressTimer.register(
-                List.of(new ProgressTimer(List::of, new ReadySlots(0), () -> 0, (_, _, _, _) -> {})), registrar);
+                List.of(new ProgressTimer(
+                        List::of, new ReadySlots(0), () -> 0, RequestTracer.untimed(), (_, _, _, _) -> {})),
+                registrar);
         new JournalMetrics(List.of(), "force").register(registrar);
         new StoreMetrics(List::of, new NodeBudget(1 << 20)).register(registrar);
         new IntegrityMetrics(List::of, List::of, () -> 0, () -> 0).register(registrar);

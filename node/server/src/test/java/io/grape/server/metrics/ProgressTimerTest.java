@@ -2,7 +2,9 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.query.trace.RequestTracer;
 import io.grape.raft.pipeline.ReadySlots;
+import io.grape.store.request.Requests;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,13 +13,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ProgressTimerTest {
+    private static final long MS = 1_000_000;
+
     /** A group whose state is set directly by the test. */
     private static final class FakeGroup implements GroupProgress {
         private final int groupId;
         private boolean isLeader;
         private int leader = -1;
         private long term;
-        private long lastIndex;
+        private long written;
+        private long durable;
         private long commitIndex;
         private long applied;
 
@@ -46,8 +51,13 @@ class ProgressTimerTest {
         }
 
         @Override
-        public long lastIndex() {
-            return lastIndex;
+        public long writtenIndex() {
+            return written;
+        }
+
+        @Override
+        public long durableIndex() {
+            return durable;
         }
 
         @Override
@@ -66,11 +76,13 @@ class ProgressTimerTest {
     private final FakeGroup group = groups.get(3);
     private final ReadySlots visited = new ReadySlots(groups.size());
     private final AtomicLong clock = new AtomicLong();
+    private final List<String> log = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
     private final ProgressTimer timer = new ProgressTimer(
             () -> groups,
             visited,
             clock::get,
+            new RequestTracer(clock::get, (_, _, _) -> 7 * MS, id -> "c" + id, log::add),
             (id, term, leader, isLocal) -> events.add(id + ":" + term + ":" + leader + ":" + isLocal));
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
@@ -81,7 +93,8 @@ class ProgressTimerTest {
     @Test
     void recordsCommitAndApplyLatency() {
         becomeLeader(1);
-        group.lastIndex = 10;
+        propose(10, 0);
+        group.written = 10;
         runCycle(0);
         runCycle(1_000_000);
         group.commitIndex = 10;
@@ -100,7 +113,8 @@ class ProgressTimerTest {
     @Test
     void discardsSamplesAfterLeadershipChange() {
         becomeLeader(1);
-        group.lastIndex = 10;
+        propose(10, 0);
+        group.written = 10;
         runCycle(0);
         group.isLeader = false;
         group.leader = 2;
@@ -122,7 +136,7 @@ class ProgressTimerTest {
     void skipsSamplesWhileRingIsFull() {
         becomeLeader(1);
         for (int cycle = 0; cycle < 1_000; cycle++) {
-            group.lastIndex++;
+            propose(++group.written, cycle);
             runCycle(cycle);
         }
         group.commitIndex = 1_000;
@@ -130,7 +144,7 @@ class ProgressTimerTest {
         runCycle(1_000);
         // Only the first 256 entries fit in the sample ring.
         assertThat(Scrape.text(registry)).contains("grape_commit_seconds_count 256");
-        group.lastIndex = 1_001;
+        propose(++group.written, 1_001);
         runCycle(1_001);
         group.commitIndex = 1_001;
         runCycle(1_002);
@@ -146,6 +160,56 @@ class ProgressTimerTest {
         timer.doWork();
 
         assertThat(events).containsExactly("0:1:-1:false", "999:1:-1:false");
+    }
+
+    @Test
+    void slowCommitIsLoggedWithTheStagesOfItsHistograms() {
+        becomeLeader(1);
+        propose(1, 0);
+        propose(2, 0);
+        group.written = 2;
+        runCycle(MS);
+        group.durable = 2;
+        runCycle(91 * MS);
+        group.commitIndex = 2;
+        runCycle(94 * MS);
+        group.applied = 1;
+        runCycle(95 * MS);
+        group.applied = 2;
+        runCycle(99 * MS);
+
+        assertThat(log)
+                .containsExactly("Slow request: collection=c5 group=3 operation=DELETE writes=2 totalMs=106"
+                        + " queueMs=7 appendMs=1 syncMs=90 replicationMs=3 applyMs=5 suppressed=0");
+        assertThat(Scrape.text(registry))
+                .contains(
+                        sum("queue", 0.007),
+                        sum("append", 0.001),
+                        sum("sync", 0.09),
+                        sum("replication", 0.003),
+                        sum("apply", 0.005));
+    }
+
+    @Test
+    void syncThatTheCommitDidNotWaitForEndsWithIt() {
+        becomeLeader(1);
+        propose(++group.written, 0);
+        runCycle(0);
+        group.commitIndex = 1;
+        group.applied = 1;
+        runCycle(2 * MS);
+
+        assertThat(Scrape.text(registry)).contains(sum("sync", 0.002), "grape_apply_seconds_count 1");
+        assertThat(log).isEmpty();
+    }
+
+    private static String sum(String stage, double seconds) {
+        return "grape_commit_stage_seconds_sum{stage=\"" + stage + "\"} " + seconds;
+    }
+
+    private void propose(long index, long nowNs) {
+        Requests delete = new Requests().delete(1, index, 5, 1);
+        timer.onProposed(group.groupId, index, delete.buffer(), 0, delete.length(), nowNs);
     }
 
     private void becomeLeader(long term) {
