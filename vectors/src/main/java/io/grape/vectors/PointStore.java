@@ -81,7 +81,6 @@ public final class PointStore implements AutoCloseable {
     private final IdMapLoader idMapLoader;
     private final MappedView writerView;
     private final PointKey key = new PointKey();
-    private final RowEntry entry = new RowEntry();
     private final Row upsertRow = new Row();
 
     /** The graphs that a compaction into this store has yet to remap. */
@@ -180,26 +179,39 @@ public final class PointStore implements AutoCloseable {
      */
     @HotPath
     public void put(Row row) {
-        int number = columns.isEmpty() ? StoreView.NO_ROW : findForWrite(row.idHigh(), row.idLow());
-        if (number != StoreView.NO_ROW && rows.hasSameVectors(number, row)) {
-            setPayload(row);
-        } else {
-            append(row);
-        }
+        write(row, !columns.isEmpty());
     }
 
     /** Like {@link #put}, but always adds a row, so that a compacted copy has one for each row that it replays. */
     @HotPath
     void append(Row row) {
+        write(row, false);
+    }
+
+    @HotPath
+    private void write(Row row, boolean mayKeepRow) {
         IdMap idMap = beginWrite();
         checkPayload(row);
         for (StoredColumn column : rows.files().columns()) {
             checkVector(row, column.column());
         }
         idMap.ensureCapacity(rows.idCount());
-        int number = rows.allocate(row);
-        key.set(row.idHigh(), row.idLow());
-        rows.append(row, idMap.advance(key, number), ++sequence);
+        boolean keepsRow;
+        int latest = idMap.beginUpdate(key.set(row.idHigh(), row.idLow()));
+        try {
+            keepsRow = mayKeepRow && isLive(latest) && rows.hasSameVectors(latest, row);
+            if (!keepsRow) {
+                idMap.setRow(rows.allocate(row), latest);
+            }
+        } finally {
+            idMap.endUpdate();
+        }
+        if (keepsRow) {
+            rows.revise(latest, row, sequence + 1);
+        } else {
+            rows.append(row, latest, sequence + 1);
+        }
+        sequence++;
     }
 
     /**
@@ -314,10 +326,15 @@ public final class PointStore implements AutoCloseable {
 
     @HotPath
     private int findForWrite(long idHigh, long idLow) {
-        key.set(idHigh, idLow);
-        return beginWrite().get(key, entry) && rows.deletedAt(entry.row()) == RowTable.LATEST
-                ? entry.row()
-                : StoreView.NO_ROW;
+        IdMap idMap = beginWrite();
+        int latest = idMap.beginUpdate(key.set(idHigh, idLow));
+        idMap.endUpdate();
+        return isLive(latest) ? latest : StoreView.NO_ROW;
+    }
+
+    @HotPath
+    private boolean isLive(int row) {
+        return row >= 0 && rows.deletedAt(row) == RowTable.LATEST;
     }
 
     @HotPath

@@ -113,7 +113,7 @@ class IdMapCapacityTest {
     @Test
     void resizeDoesNotConsumeSpaceOfAdmittedRows() {
         int rows = 256;
-        long resizedMapBytes = 2L * ID_ENTRIES * 48;
+        long resizedMapBytes = 2L * ID_ENTRIES * 40;
         PointStoreConfig unconstrained = config("unconstrained", 1L << 30, rows);
         long budget;
         try (PointStore store = PointStore.open(unconstrained)) {

@@ -10,6 +10,7 @@ import io.grape.vectors.segment.ReaderPins;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,6 +62,19 @@ class IdMapGrowthTest {
                 assertContents(store, versions);
             }
             assertThat(store.stats().idMapEntries()).isGreaterThan(config.initialIdEntries());
+        }
+    }
+
+    @Test
+    void upsertLooksItsIdUpOnce() {
+        try (PointStore store = PointStore.open(config(directory, 2, Metric.DOT))) {
+            put(store, 7, 1, 1, 1);
+            put(store, 7, 2, 1, 1);
+            put(store, 7, 3, 2, 2);
+
+            assertThat(store.rowCount()).isEqualTo(2);
+            assertThat(Objects.requireNonNull(store.idMapIfReady()).writerLookups())
+                    .isEqualTo(3);
         }
     }
 

@@ -47,7 +47,8 @@ public class IdMapBenchmark {
         DiskBudget budget = new DiskBudget(Long.MAX_VALUE / 2, path -> Long.MAX_VALUE / 2);
         idMap = IdMap.build(new NoRows(), 0, 2L * entries, budget, new ReaderPins());
         for (int row = 0; row < entries; row++) {
-            idMap.advance(key.set(0, id(row)), row);
+            idMap.setRow(row, idMap.beginUpdate(key.set(0, id(row))));
+            idMap.endUpdate();
         }
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < SAMPLE_SIZE; i++) {

@@ -2,6 +2,7 @@ package io.grape.vectors.id;
 
 import io.grape.platform.CpuAffinity;
 import io.grape.platform.HotPath;
+import io.grape.platform.JoinableTask;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
@@ -22,110 +23,149 @@ import org.slf4j.LoggerFactory;
  * <p>The map is built from verified rows whenever the store is opened, and has no file: if a file were damaged, a
  * lookup that finds nothing could not be told from a correct one.
  *
- * <p>It is resized incrementally. At {@value #GROW_AT_PERCENT}% load, a background {@link IdMapResizeTask} fills a
- * table of twice the capacity. The writer then copies a few of the remaining rows on each write, and switches tables
- * when none remain.
+ * <p>It grows {@linkplain IdMapSizes one part at a time}. A background thread creates the larger table. The writer
+ * then copies a few hundred entries at intervals, and applies its writes to both tables. Readers use the old table
+ * until the copy is complete.
  *
  * <p>Single writer. Any reader that holds a pin may call {@link #get}.
  */
 public final class IdMap implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IdMap.class);
-    private static final int GROW_AT_PERCENT = 60;
-    private static final int WAIT_AT_PERCENT = 85;
-    private static final int REJECT_AT_PERCENT = 95;
     private static final int RETRIES_PER_MAP = 64;
-    private static final int MIN_COPY_STEP = 4;
+
+    /** Average rate of copying. About one entry per write would just keep up with a divided map. */
+    private static final int COPIES_PER_WRITE = 6;
 
     private final DiskBudget budget;
     private final ReaderPins pins;
     private final RowIds rows;
     private final PointKey scratchKey = new PointKey();
     private final RowEntry scratchEntry = new RowEntry();
-    private volatile IdTable current;
-    private @Nullable IdMapResizeTask resizeTask;
-    private @Nullable IdTable next;
-    private long copiedRows;
-    private int copyStep;
+    private volatile IdTables current;
+    private @Nullable JoinableTask<IdTables> creation;
+    private @Nullable IdTables next;
+    private @Nullable ExternalMapQueryContext<PointKey, RowEntry, ?> update;
+    private int copiedSegments;
+    private long copiedEntries;
+    private long writesUntilCopy;
     private long retryAtSize;
+    private long maxCopiedEntries;
+    private long writerLookups;
 
-    /** Capacity of the current table, or of the next one once its memory is reserved. */
-    private volatile long reservedCapacity;
+    /** The current stage, or the next one once its memory is reserved. */
+    private volatile int reservedStage;
 
-    private IdMap(IdTable table, RowIds rows, DiskBudget budget, ReaderPins pins) {
-        this.current = table;
-        this.reservedCapacity = table.capacity();
+    private IdMap(IdTables tables, RowIds rows, DiskBudget budget, ReaderPins pins) {
+        this.current = tables;
+        this.reservedStage = tables.stage();
         this.rows = rows;
         this.budget = budget;
         this.pins = pins;
     }
 
     /**
-     * Builds a map for twice the existing ids or, if the budget is short, the smallest map that holds them.
+     * Builds a map that need not grow yet or, if the budget is short, the smallest map that holds the existing ids.
      *
      * @param idCount number of distinct ids in the rows
      * @param pins keeps replaced tables open while readers use them
      * @throws VectorsException with {@code CORRUPT_FILE}, or {@code BUDGET_EXCEEDED} for an empty store
      */
     public static IdMap build(RowIds rows, long idCount, long minCapacity, DiskBudget budget, ReaderPins pins) {
-        long capacity = minCapacity;
-        while (capacity < idCount
-                || (capacity < 2 * idCount
-                        && budget.fits(2 * capacity * IdTable.BYTES_PER_ENTRY + rows.nextFileBytes()))) {
-            capacity *= 2;
+        int stage = 0;
+        while (IdMapSizes.capacity(stage) < minCapacity
+                || IdMapSizes.maxIds(stage) < idCount
+                || (IdMapSizes.growAtIds(stage) <= idCount
+                        && budget.fits(IdMapSizes.bytes(stage + 1) + rows.nextFileBytes()))) {
+            stage++;
         }
         if (idCount == 0) {
-            budget.reserveMemory("the id map", capacity * IdTable.BYTES_PER_ENTRY);
+            budget.reserveMemory("the id map", IdMapSizes.bytes(stage));
         } else {
             // The store already used this space, so skip the limit check, as for its existing files.
-            budget.reserveUnchecked(capacity * IdTable.BYTES_PER_ENTRY);
+            budget.reserveUnchecked(IdMapSizes.bytes(stage));
         }
-        IdTable table = IdTable.create(capacity);
+        IdTables tables = IdTables.create(stage);
+        PointKey key = new PointKey();
+        RowEntry entry = new RowEntry();
         try {
-            table.putRows(rows, 0, rows.rowCount(), new PointKey(), new RowEntry());
+            for (long row = 0; row < rows.rowCount(); row++) {
+                rows.read(row, key, entry);
+                tables.put(key, entry);
+            }
         } catch (RuntimeException e) {
-            table.map().close();
+            tables.close();
             throw e;
         }
-        return new IdMap(table, rows, budget, pins);
+        return new IdMap(tables, rows, budget, pins);
     }
 
     /** Looks up an id and returns whether it has a row. Fills {@code using} only if it does. */
     @HotPath
     public boolean get(PointKey key, RowEntry using) {
-        return current.map().getUsing(key, using) != null;
+        return current.tableOf(key).map().getUsing(key, using) != null;
     }
 
-    /** Sets the latest row of an id, and returns the previous one or -1, in a single lookup. Writer thread only. */
+    /**
+     * Looks up an id and returns its latest row or -1. The writer may then call {@link #setRow}, and must call
+     * {@link #endUpdate} before any other method. Does not block readers.
+     */
     @HotPath
-    public int advance(PointKey key, int row) {
-        try (ExternalMapQueryContext<PointKey, RowEntry, ?> query =
-                current.map().queryContext(key)) {
-            query.updateLock().lock();
-            MapEntry<PointKey, RowEntry> existing = query.entry();
-            int previousRow = existing == null
-                    ? -1
-                    : existing.value().getUsing(scratchEntry).row();
-            Data<RowEntry> value = query.wrapValueAsData(scratchEntry.set(row, previousRow));
-            if (existing == null) {
-                Objects.requireNonNull(query.absentEntry()).doInsert(value);
-            } else {
-                existing.doReplaceValue(value);
-            }
-            return previousRow;
+    public int beginUpdate(PointKey key) {
+        writerLookups++;
+        scratchKey.set(key.idHigh(), key.idLow());
+        ExternalMapQueryContext<PointKey, RowEntry, ?> query =
+                current.tableOf(key).map().queryContext(scratchKey);
+        update = query;
+        query.updateLock().lock();
+        MapEntry<PointKey, RowEntry> existing = query.entry();
+        return existing == null ? -1 : existing.value().getUsing(scratchEntry).row();
+    }
+
+    /** Sets the latest two rows of the id that is being updated, without another lookup. */
+    @HotPath
+    public void setRow(int row, int previousRow) {
+        scratchEntry.set(row, previousRow);
+        if (next != null && current.isInSmallest(scratchKey)) {
+            next.put(scratchKey, scratchEntry);
+        }
+        ExternalMapQueryContext<PointKey, RowEntry, ?> query = Objects.requireNonNull(update);
+        Data<RowEntry> value = query.wrapValueAsData(scratchEntry);
+        MapEntry<PointKey, RowEntry> existing = query.entry();
+        if (existing == null) {
+            Objects.requireNonNull(query.absentEntry()).doInsert(value);
+        } else {
+            existing.doReplaceValue(value);
         }
     }
 
-    /** Returns the number of entries that the current table was sized for. */
+    /** Ends the update that {@link #beginUpdate} began. */
+    @HotPath
+    public void endUpdate() {
+        Objects.requireNonNull(update).close();
+        update = null;
+    }
+
+    /** Returns the number of calls to {@link #beginUpdate}. Writer thread only. */
+    public long writerLookups() {
+        return writerLookups;
+    }
+
+    /** Returns the largest number of entries that one growth has copied. Writer thread only. */
+    public long maxCopiedEntries() {
+        return maxCopiedEntries;
+    }
+
+    /** Returns the number of entries that the current tables were sized for. */
     public long capacity() {
-        return current.capacity();
+        return IdMapSizes.capacity(current.stage());
     }
 
     /** Returns the additional budget that resizing would need to hold {@code ids} ids in total. Thread-safe. */
     @HotPath
     public long growthBytes(long ids) {
         long bytes = 0;
-        for (long capacity = reservedCapacity; ids * 100 >= capacity * REJECT_AT_PERCENT; capacity *= 2) {
-            bytes += 2 * capacity * IdTable.BYTES_PER_ENTRY;
+        for (int stage = reservedStage; stage < IdMapSizes.LAST_STAGE && ids >= IdMapSizes.maxIds(stage); stage++) {
+            bytes += IdMapSizes.growthBytes(stage);
         }
         return bytes;
     }
@@ -140,9 +180,12 @@ public final class IdMap implements AutoCloseable {
 
     /** Loads Chronicle Map's classes, which would otherwise delay the first store. Thread-safe. */
     public static void loadClasses() {
-        try (var map = IdTable.create(1 << 10).map()) {
-            map.put(new PointKey(), new RowEntry());
-        }
+        IdTables source = IdTables.create(/* stage= */ 8);
+        IdTables target = source.createNext();
+        source.put(new PointKey(), new RowEntry());
+        source.smallest().copySegment(0, target, new PointKey(), new RowEntry());
+        source.close();
+        target.close();
     }
 
     /**
@@ -152,13 +195,18 @@ public final class IdMap implements AutoCloseable {
     @HotPath
     public void advanceResize(long idCount) {
         if (next != null) {
-            copyBatch(next);
-        } else if (resizeTask != null) {
-            // Block only as a last resort, when points arrive faster than the new table can be created.
-            if (resizeTask.isDone() || idCount * 100 >= capacity() * WAIT_AT_PERCENT) {
-                takeOverResize(resizeTask, idCount);
+            // If the table was created late, copy faster, so that no write has to copy all that remains.
+            long freeIds = IdMapSizes.maxIds(current.stage()) - idCount;
+            int remainingSegments = current.smallest().map().segments() - copiedSegments;
+            writesUntilCopy = Math.min(writesUntilCopy - 1, freeIds / remainingSegments - 1);
+            if (writesUntilCopy <= 0) {
+                copySegment(next);
             }
-        } else if (idCount * 100 >= capacity() * GROW_AT_PERCENT && idCount >= retryAtSize) {
+        } else if (creation != null) {
+            if (creation.isDone()) {
+                beginCopy(creation);
+            }
+        } else if (idCount >= IdMapSizes.growAtIds(current.stage()) && idCount >= retryAtSize) {
             tryStartResize(idCount);
         }
     }
@@ -170,58 +218,59 @@ public final class IdMap implements AutoCloseable {
      */
     @HotPath
     public void ensureCapacity(long idCount) {
-        if (idCount * 100 >= capacity() * REJECT_AT_PERCENT && next == null) {
-            takeOverResize(resizeTask == null ? startResize(true) : resizeTask, idCount);
+        // Blocks only if the budget deferred the growth, or points arrived faster than a table could be created.
+        while (idCount >= IdMapSizes.maxIds(current.stage())) {
+            if (next != null) {
+                copySegment(next);
+            } else {
+                beginCopy(creation == null ? startResize(true) : creation);
+            }
         }
     }
 
     private void tryStartResize(long idCount) {
         retryAtSize = idCount + capacity() / RETRIES_PER_MAP;
         // The table still has free entries, so the files of rows that were already accepted take precedence.
-        if (budget.fits(2 * capacity() * IdTable.BYTES_PER_ENTRY + rows.nextFileBytes())) {
-            resizeTask = startResize(false);
+        if (budget.fits(IdMapSizes.growthBytes(current.stage()) + rows.nextFileBytes())) {
+            creation = startResize(false);
         } else {
             LOGGER.warn("Id map resize deferred, insufficient budget: capacity={}", capacity());
         }
     }
 
-    private IdMapResizeTask startResize(boolean checkBudget) {
-        long bytes = 2 * capacity() * IdTable.BYTES_PER_ENTRY;
+    private JoinableTask<IdTables> startResize(boolean checkBudget) {
+        long bytes = IdMapSizes.growthBytes(current.stage());
         if (checkBudget) {
             budget.reserveMemory("the id map", bytes);
         } else {
             budget.reserveUnchecked(bytes);
         }
-        reservedCapacity = 2 * capacity();
-        return IdMapResizeTask.start(reservedCapacity, rows);
+        reservedStage = current.stage() + 1;
+        JoinableTask<IdTables> task = new JoinableTask<>(current::createNext);
+        CpuAffinity.unboundThreads("grape-id-map-resizer").newThread(task).start();
+        return task;
     }
 
-    private void takeOverResize(IdMapResizeTask task, long idCount) {
-        task.stop();
-        resizeTask = null;
-        try {
-            IdMapResizeTask.Result result = task.join();
-            next = result.table();
-            copiedRows = result.copiedRows();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof VectorsException cause ? cause : e;
-        }
-        // Choose the step so that copying finishes before half of the free entries are used.
-        long freeEntries = capacity() * REJECT_AT_PERCENT / 100 - idCount;
-        copyStep = MIN_COPY_STEP + (int) (2 * (rows.rowCount() - copiedRows) / Math.max(1, freeEntries));
+    private void beginCopy(JoinableTask<IdTables> task) {
+        creation = null;
+        next = task.join();
+        copiedSegments = 0;
+        copiedEntries = 0;
+        writesUntilCopy = 0;
         retryAtSize = 0;
     }
 
-    private void copyBatch(IdTable target) {
-        long end = Math.min(rows.rowCount(), copiedRows + copyStep);
-        target.putRows(rows, copiedRows, end, scratchKey, scratchEntry);
-        copiedRows = end;
-        if (copiedRows == rows.rowCount()) {
-            IdTable old = current;
+    private void copySegment(IdTables target) {
+        IdTable old = current.smallest();
+        long entries = old.copySegment(copiedSegments++, target, scratchKey, scratchEntry);
+        writesUntilCopy = entries / COPIES_PER_WRITE;
+        copiedEntries += entries;
+        maxCopiedEntries = Math.max(maxCopiedEntries, copiedEntries);
+        if (copiedSegments == old.map().segments()) {
             current = target;
             next = null;
             pins.retire(() -> free(old));
-            LOGGER.debug("Id map resized: capacity={}", target.capacity());
+            LOGGER.debug("Id map resized: capacity={} copiedEntries={}", capacity(), copiedEntries);
         }
     }
 
@@ -236,17 +285,16 @@ public final class IdMap implements AutoCloseable {
     /** Frees the memory. No reader may hold a pin. */
     @Override
     public void close() {
-        if (resizeTask != null) {
-            resizeTask.stop();
+        if (creation != null && !creation.cancel()) {
             try {
-                next = resizeTask.join().table();
+                next = creation.join();
             } catch (CompletionException e) {
                 LOGGER.debug("Aborted id map resize had already failed: reason=\"{}\"", e.getMessage());
             }
         }
         if (next != null) {
-            next.map().close();
+            next.close();
         }
-        current.map().close();
+        current.close();
     }
 }

@@ -1,14 +1,20 @@
 package io.grape.vectors.id;
 
-import net.openhft.chronicle.hash.Data;
 import net.openhft.chronicle.hash.serialization.DataAccess;
 import org.jspecify.annotations.Nullable;
 
 /** Serializes a {@link PointKey} as two longs, most significant first. */
-final class PointKeyAccess extends LongPairAccess<PointKey> {
+final class PointKeyAccess extends LongsAccess<PointKey> {
+    static final int BYTES = 2 * Long.BYTES;
+
+    PointKeyAccess() {
+        super(BYTES);
+    }
+
     @Override
-    public Data<PointKey> getData(PointKey key) {
-        return set(key, key.idHigh(), key.idLow());
+    void encode(PointKey key, long[] target) {
+        target[0] = key.idHigh();
+        target[1] = key.idLow();
     }
 
     @Override

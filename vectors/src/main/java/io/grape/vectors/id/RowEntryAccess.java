@@ -1,14 +1,19 @@
 package io.grape.vectors.id;
 
-import net.openhft.chronicle.hash.Data;
 import net.openhft.chronicle.hash.serialization.DataAccess;
 import org.jspecify.annotations.Nullable;
 
-/** Serializes a {@link RowEntry} as two longs. */
-final class RowEntryAccess extends LongPairAccess<RowEntry> {
+/** Serializes a {@link RowEntry} as one long. */
+final class RowEntryAccess extends LongsAccess<RowEntry> {
+    static final int BYTES = Long.BYTES;
+
+    RowEntryAccess() {
+        super(BYTES);
+    }
+
     @Override
-    public Data<RowEntry> getData(RowEntry entry) {
-        return set(entry, entry.row(), entry.previousRow());
+    void encode(RowEntry entry, long[] target) {
+        target[0] = ((long) entry.row() << Integer.SIZE) | Integer.toUnsignedLong(entry.previousRow());
     }
 
     @Override

@@ -15,7 +15,8 @@ final class RowEntryCodec implements SizedReader<RowEntry>, ReadResolvable<RowEn
     @Override
     public RowEntry read(Bytes in, long size, @Nullable RowEntry using) {
         RowEntry entry = using == null ? new RowEntry() : using;
-        return entry.set((int) in.readLong(), (int) in.readLong());
+        long rows = in.readLong();
+        return entry.set((int) (rows >> Integer.SIZE), (int) rows);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.grape.vectors.id;
 
 /**
- * The view of a store's rows used to rebuild or resize the id map. Called by the writer thread and the resize thread.
+ * The view of a store's rows used to rebuild the id map.
  */
 public interface RowIds {
     /** Returns the number of rows, including deleted rows. */

@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
@@ -36,7 +37,7 @@ import org.roaringbitmap.RoaringBitmap;
  * Applies one {@code Update} entry in slices. A dry run finds any error and the space needed, so a rejected entry
  * changes nothing. A second run repeats the same steps and writes the results, which are published together.
  *
- * <p>Apart from the request, the task holds one point and at most two bits per row. Apply thread only.
+ * <p>Apart from the request and its rows, the task holds one point and at most two bits per row. Apply thread only.
  */
 final class UpdateTask implements EntryTask {
     /** Work per slice, in bytes of payload processed. */
@@ -63,6 +64,7 @@ final class UpdateTask implements EntryTask {
     private final Row scratch = new Row();
     private final RoaringBitmap candidateRows = new RoaringBitmap();
     private final RoaringBitmap changedRows = new RoaringBitmap();
+    private final IntArrayList listedRows = new IntArrayList();
     private final Iterator<CompiledBatch.Scan> scans;
     private final RewriteBudget budget;
 
@@ -75,6 +77,7 @@ final class UpdateTask implements EntryTask {
     private @Nullable PointId errorId;
     private long requiredBytes;
     private long changed;
+    private int nextListedRow;
     private int inserted;
     private int replaced;
 
@@ -171,7 +174,7 @@ final class UpdateTask implements EntryTask {
         if (listedIds.hasNext()) {
             PointId id = listedIds.next();
             if (isTargeted(id)) {
-                start(id, view, view.find(id.high(), id.low()));
+                start(id, view, findListed(id, view));
             } else {
                 error = new GrapeException(
                         ErrorCode.MALFORMED_MESSAGE,
@@ -194,6 +197,16 @@ final class UpdateTask implements EntryTask {
             outcome.finish(new UpdateCounts(Math.clamp(changed, 0, Integer.MAX_VALUE), inserted, replaced));
             phase = Phase.DONE;
         }
+    }
+
+    /** The listed ids are distinct, so a row that the dry run found stays valid until its point is written. */
+    private int findListed(PointId id, StoreView view) {
+        if (phase == Phase.WRITE) {
+            return listedRows.getInt(nextListedRow++);
+        }
+        int row = view.find(id.high(), id.low());
+        listedRows.addInt(row);
+        return row;
     }
 
     private boolean isTargeted(PointId id) {

@@ -12,24 +12,28 @@ import net.openhft.chronicle.wire.WireOut;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chronicle Map accessor for objects stored as two longs. It hashes, compares and writes the longs directly, because
+ * Chronicle Map accessor for objects stored as a few longs. It hashes, compares and writes the longs directly, because
  * serializing to a buffer first would double the cost of a put.
  *
  * <p>Not thread-safe. Chronicle Map creates a copy for each thread's context.
  */
 @SuppressWarnings("rawtypes") // Chronicle's API uses raw types
-abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T> {
-    static final int BYTES = 2 * Long.BYTES;
-
-    private long[] longs = new long[2];
+abstract class LongsAccess<T> extends AbstractData<T> implements DataAccess<T> {
+    private final long[] longs;
     private @Nullable BytesStore<?, ?> serialized;
     private @Nullable T instance;
 
-    /** Binds this accessor to the object passed to {@link #getData}. */
-    final Data<T> set(T object, long first, long second) {
+    LongsAccess(int bytes) {
+        longs = new long[bytes / Long.BYTES];
+    }
+
+    /** Stores the serialized form of an object in {@code target}. */
+    abstract void encode(T object, long[] target);
+
+    @Override
+    public final Data<T> getData(T object) {
         instance = object;
-        longs[0] = first;
-        longs[1] = second;
+        encode(object, longs);
         return this;
     }
 
@@ -40,20 +44,26 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
 
     @Override
     public final boolean equivalent(RandomDataInput source, long offset) {
-        return source.readLong(offset) == longs[0] && source.readLong(offset + Long.BYTES) == longs[1];
+        for (int i = 0; i < longs.length; i++) {
+            if (source.readLong(offset + (long) i * Long.BYTES) != longs[i]) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
     public final void writeTo(RandomDataOutput target, long offset) {
-        target.writeLong(offset, longs[0]);
-        target.writeLong(offset + Long.BYTES, longs[1]);
+        for (int i = 0; i < longs.length; i++) {
+            target.writeLong(offset + (long) i * Long.BYTES, longs[i]);
+        }
     }
 
     @Override
     public final RandomDataInput bytes() {
         BytesStore<?, ?> store = serialized;
         if (store == null) {
-            store = BytesStore.wrap(new byte[BYTES]);
+            store = BytesStore.wrap(new byte[(int) size()]);
             serialized = store;
         }
         writeTo(store, 0);
@@ -67,7 +77,7 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
 
     @Override
     public final long size() {
-        return BYTES;
+        return (long) longs.length * Long.BYTES;
     }
 
     @Override
@@ -84,10 +94,9 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
         instance = null;
     }
 
-    /** Initializes a deserialized instance. The map file stores only the class name. */
     @Override
     public final void readMarshallable(WireIn wire) {
-        longs = new long[2];
+        // No state.
     }
 
     @Override
