@@ -34,10 +34,10 @@ public record CheckpointSettings(
     }
 
     /**
-     * Returns the defaults: checkpoint every 100,000 entries, 256 MiB or 5 minutes; retain up to 10,000 entries or 64
+     * Returns the defaults: checkpoint within 1,000,000 entries, 256 MiB or 5 minutes; retain up to 10,000 entries or 64
      * MiB; send up to two snapshots at a total of 64 MiB/s.
      */
     public static CheckpointSettings defaults() {
-        return new CheckpointSettings(100_000, 300, 10_000, 64);
+        return new CheckpointSettings(1_000_000, 300, 10_000, 64);
     }
 }

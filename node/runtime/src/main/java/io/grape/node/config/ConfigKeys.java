@@ -146,13 +146,13 @@ public final class ConfigKeys {
                     "checkpoint",
                     "entries",
                     INTEGER,
-                    "Take a checkpoint after this many applied entries",
+                    "Take a checkpoint after at most this many applied entries",
                     config -> config.journal().checkpoint().entries()),
             new ConfigKey(
                     "checkpoint",
                     "interval-s",
                     "s",
-                    "Take a checkpoint after this long, unless only clock entries were applied",
+                    "Take a checkpoint after at most this long, unless only clock entries were applied",
                     config -> config.journal().checkpoint().intervalSeconds()),
             new ConfigKey(
                     "checkpoint",

@@ -75,6 +75,11 @@ public final class DataStateMachine extends StateMachine {
         return writer.begin(collection, index);
     }
 
+    @Override
+    public long appliedWork() {
+        return super.appliedWork() + writer.changedPoints();
+    }
+
     RequestTrace beginTrace(RequestView request) {
         RequestTrace trace = new RequestTrace(tracer);
         trace.begin(request, tracedGroupId);

@@ -17,6 +17,7 @@ final class PointWriter {
     private @Nullable CollectionStore store;
     private int collectionId;
     private long index;
+    private long changedPoints;
 
     PointWriter(OwnedShards shards) {
         this.shards = shards;
@@ -63,8 +64,14 @@ final class PointWriter {
         store = null;
     }
 
+    /** Returns the number of points that all entries so far have written or deleted. */
+    long changedPoints() {
+        return changedPoints;
+    }
+
     @HotPath
     private void onChanged(long idHigh, long idLow, int bytes) {
+        changedPoints++;
         shards.recordWrite(collectionId, idHigh, idLow, bytes);
         if (shards.tracksChanges()) {
             shards.onPointChanged(collectionId, idHigh, idLow, index);

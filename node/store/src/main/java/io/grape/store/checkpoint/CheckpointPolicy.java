@@ -2,7 +2,7 @@ package io.grape.store.checkpoint;
 
 /**
  * Determines when to take a checkpoint and how much of the log to retain. Thresholds count from the previous
- * checkpoint.
+ * checkpoint, and are upper bounds: {@link RestartWork} and {@link CheckpointTurns} may cause an earlier one.
  *
  * @param entries number of applied entries that triggers a checkpoint
  * @param journalBytes journal growth that triggers a checkpoint
@@ -58,11 +58,10 @@ public record CheckpointPolicy(
                 trailing);
     }
 
-    /** Returns whether a checkpoint is due. */
-    public boolean isDue(long entriesSince, long bytesSince, long elapsedNs) {
-        return entriesSince > 0
-                && elapsedNs >= minIntervalNs
-                && (exceedsLogLimit(entriesSince, bytesSince) || elapsedNs >= intervalNs);
+    /** Returns the fraction of the nearest threshold that has been reached. A checkpoint is due at 1. */
+    double progress(long entriesSince, long bytesSince, long elapsedNs) {
+        double logProgress = Math.max((double) entriesSince / entries, (double) bytesSince / journalBytes);
+        return Math.max(logProgress, (double) elapsedNs / intervalNs);
     }
 
     /** Returns whether log growth alone requires a checkpoint, regardless of the entry types. */

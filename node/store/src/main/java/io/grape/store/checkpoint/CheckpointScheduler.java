@@ -14,6 +14,7 @@ public final class CheckpointScheduler {
     private final CheckpointPolicy policy;
     private final LongSupplier journalPosition;
     private final NanoClock clock;
+    private final RestartWork work;
     private long lastIndex;
     private long lastTimeAdvances;
     private long lastJournalPosition;
@@ -36,6 +37,7 @@ public final class CheckpointScheduler {
         this.policy = policy;
         this.journalPosition = journalPosition;
         this.clock = clock;
+        this.work = new RestartWork(machine);
         this.lastJournalPosition = journalPosition.getAsLong();
         onLoaded(checkpointer.newestIndex());
     }
@@ -45,6 +47,7 @@ public final class CheckpointScheduler {
         lastIndex = index;
         lastTimeAdvances = machine.timeAdvances();
         lastCaptureNs = clock.nanoTime();
+        work.onLoaded(lastCaptureNs);
     }
 
     /** Makes a checkpoint due even if no entry has been applied, so that it deletes store files or records damage. */
@@ -67,26 +70,42 @@ public final class CheckpointScheduler {
     /** Takes a checkpoint at the applied index if one is due, and returns the amount of work done. */
     public int captureIfDue(long index) {
         long nowNs = clock.nanoTime();
-        long entries = index - lastIndex;
-        if (entries == 0 && nowNs - lastCaptureNs >= policy.intervalNs()) {
-            // Restart the interval. Otherwise all groups would checkpoint together on the first write after an idle
-            // period.
-            lastCaptureNs = nowNs;
-        }
-        long bytes = journalPosition.getAsLong() - lastJournalPosition;
-        boolean isRequested = haveFilesChanged || (checkpointer.isRequested() && index > checkpointer.newestIndex());
-        boolean due = isRequested || policy.isDue(entries, bytes, nowNs - lastCaptureNs);
-        if (!due || !checkpointer.isIdle()) {
+        work.poll(nowNs);
+        if (!checkpointer.isIdle()) {
             return 0;
         }
-        if (onlyTimeAdvanced(entries) && !isRequested && !policy.exceedsLogLimit(entries, bytes)) {
-            // Indexing may have progressed even without new writes.
-            StateCapture.requestIndexCheckpoints(machine);
-            lastCaptureNs = nowNs;
-        } else {
+        if (haveFilesChanged || (checkpointer.isRequested() && index > checkpointer.newestIndex())) {
             capture(index, nowNs);
+            return 1;
         }
+        long elapsedNs = nowNs - lastCaptureNs;
+        if (elapsedNs < policy.minIntervalNs()) {
+            return 0;
+        }
+        long entries = index - lastIndex;
+        long bytes = journalPosition.getAsLong() - lastJournalPosition;
+        if (entries == 0 || (onlyTimeAdvanced(entries) && !policy.exceedsLogLimit(entries, bytes))) {
+            checkpointIndexesIfDue(nowNs);
+            return 0;
+        }
+        double progress = Math.max(work.progress(), policy.progress(entries, bytes, elapsedNs));
+        if (progress < 1 && !members.turns().hasTurn(lastIndex, index, progress)) {
+            return 0;
+        }
+        capture(index, nowNs);
         return 1;
+    }
+
+    /**
+     * Saves the graphs that have changed without new writes. Also restarts the interval, or all groups would checkpoint
+     * together on the first write after an idle period.
+     */
+    private void checkpointIndexesIfDue(long nowNs) {
+        if (work.progress() >= 1 || nowNs - lastCaptureNs >= policy.intervalNs()) {
+            StateCapture.requestIndexCheckpoints(machine);
+            work.onCheckpoint();
+            lastCaptureNs = nowNs;
+        }
     }
 
     /**
@@ -108,6 +127,7 @@ public final class CheckpointScheduler {
 
     private void capture(long index, long nowNs) {
         haveFilesChanged = false;
+        work.onCheckpoint();
         StateCapture capture = StateCapture.of(machine, log.groupId(), index, termAt(index), members.membership());
         lastIndex = index;
         lastTimeAdvances = machine.timeAdvances();

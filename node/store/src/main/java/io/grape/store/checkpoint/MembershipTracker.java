@@ -15,12 +15,18 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class MembershipTracker implements EntryApplier {
     private final EntryApplier machine;
+    private final int nodeId;
+    private final int groupId;
     private byte[] membership;
+    private CheckpointTurns turns;
     private Consumer<Membership> listener = _ -> {};
 
     /** Creates a tracker with the membership as of the state machine's applied index. */
-    public MembershipTracker(EntryApplier machine, Membership initialMembers) {
+    public MembershipTracker(EntryApplier machine, Membership initialMembers, int nodeId, int groupId) {
         this.machine = machine;
+        this.nodeId = nodeId;
+        this.groupId = groupId;
+        this.turns = CheckpointTurns.of(initialMembers, nodeId, groupId);
         this.membership = copyBytes(ConfigurationCodec.encode(initialMembers), 0, -1);
     }
 
@@ -48,6 +54,7 @@ public final class MembershipTracker implements EntryApplier {
         membership = encoded;
         Membership decoded = ConfigurationCodec.decode(new UnsafeBuffer(encoded), 0, encoded.length);
         if (decoded != null) {
+            turns = CheckpointTurns.of(decoded, nodeId, groupId);
             listener.accept(decoded);
         }
     }
@@ -60,6 +67,10 @@ public final class MembershipTracker implements EntryApplier {
     /** Returns the membership as an encoded {@code GroupConfiguration} message. */
     public byte[] membership() {
         return membership;
+    }
+
+    CheckpointTurns turns() {
+        return turns;
     }
 
     private static byte[] copyBytes(DirectBuffer buffer, int offset, int length) {

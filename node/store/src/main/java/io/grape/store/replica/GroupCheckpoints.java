@@ -165,7 +165,10 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.machine().quarantine(),
                 setup.stepListener());
         members = new MembershipTracker(
-                setup.machine(), recovered == null ? setup.initialMembers() : recovered.membership());
+                setup.machine(),
+                recovered == null ? setup.initialMembers() : recovered.membership(),
+                setup.journal().config().nodeId(),
+                setup.log().groupId());
         trackDamage();
     }
 

@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the apply thread modifies the state. {@link #catalog()} and {@link #sample} are thread-safe.
  */
 public abstract class StateMachine implements EntryApplier, AutoCloseable {
+    /** The number of points that could be stored in the time of a full slice of an {@link EntryTask}. */
+    private static final int WORK_PER_SLICE = 200;
+
     private final WriteDeduplicator deduplicator;
     private final ReplicaStores stores;
     private final Replies replies;
@@ -68,6 +71,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private @Nullable EntryTask task;
     private long index;
     private long timeAdvances;
+    private long appliedWork;
     private long lastWriteIndex;
 
     /** Creates the state before the first entry. {@code replies} receives the outcome of each write. */
@@ -233,6 +237,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     public void apply(long entryIndex, short entryType, DirectBuffer payload, int offset, int length) {
         version++;
         index = entryIndex;
+        appliedWork++;
         deduplicator.effects().record(entryIndex, false);
         if (entryType == EntryType.COMMAND.value()) {
             if (FrameValidator.hasUnknownFields(payload, offset, length)) {
@@ -284,6 +289,8 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
             task = null;
             visibleSample = null;
             finishEntry();
+        } else {
+            appliedWork += WORK_PER_SLICE;
         }
     }
 
@@ -372,6 +379,11 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
         timeAdvance.wrapAndApplyHeader(payload, offset, header);
         deduplicator.advanceTime(timeAdvance.elapsedMs(), timeAdvance.expiryMs());
         timeAdvances++;
+    }
+
+    /** Estimates the cost of the entries that this instance has applied, in units of one stored point. Apply thread only. */
+    public long appliedWork() {
+        return appliedWork;
     }
 
     /** Returns the number of {@code TimeAdvance} entries that this instance has applied. Apply thread only. */

@@ -36,15 +36,15 @@ class CheckpointPolicyTest {
 
     @Test
     void staggeringShiftsSmallClusterByLessThanOneSecond() {
-        assertThat(groups.subList(0, 9)).noneMatch(group -> group.isDue(1, 0, 299 * SECOND_NS));
+        assertThat(groups.subList(0, 9)).noneMatch(group -> group.progress(1, 0, 299 * SECOND_NS) >= 1);
     }
 
     private long dueAfterSeconds(int seconds) {
-        return count(group -> group.isDue(1, 0, seconds * SECOND_NS));
+        return count(group -> group.progress(1, 0, seconds * SECOND_NS) >= 1);
     }
 
     private long dueAfterMib(int mib) {
-        return count(group -> group.isDue(1, mib * MIB, SECOND_NS));
+        return count(group -> group.progress(1, mib * MIB, SECOND_NS) >= 1);
     }
 
     private long count(Predicate<CheckpointPolicy> predicate) {

@@ -106,7 +106,7 @@ class ReplacedCheckpointTest {
         var store = new StoreSection(1, -sequence, empty, new int[0][]);
         Files.createDirectory(directory.resolve(store.directoryName()));
         try (var machine = TestMachines.data((_, _) -> new EmptyStore(), new CheckpointReplica.NoOpReplies(), 1, 1)) {
-            byte[] members = new MembershipTracker(machine, Membership.ofVoters(List.of(1))).membership();
+            byte[] members = new MembershipTracker(machine, Membership.ofVoters(List.of(1)), 1, 0).membership();
             checkpointer.submit(new StateCapture(1, 9, 1, members, machine.save(), List.of(store)));
         }
         return Objects.requireNonNull(checkpointer.newest());

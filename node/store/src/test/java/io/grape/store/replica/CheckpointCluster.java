@@ -15,6 +15,7 @@ import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.store.request.Requests;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.vectors.PointReader;
+import io.grape.vectors.collection.IndexConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class CheckpointCluster implements AutoCloseable {
     private CheckpointPolicy policy;
     private CheckpointFiles files = new PlatformCheckpointFiles();
     private SnapshotSendLimiter sendLimiter = new SnapshotSendLimiter(1L << 40, 2);
+    private IndexConfig index = IndexConfig.disabled();
     private Runnable beforeStep = () -> {};
     private final int segmentRows;
     private long nowNs = 1;
@@ -74,6 +76,14 @@ public final class CheckpointCluster implements AutoCloseable {
 
     void policy(CheckpointPolicy value) {
         policy = value;
+    }
+
+    void index(IndexConfig value) {
+        index = value;
+    }
+
+    IndexConfig index() {
+        return index;
     }
 
     public void files(CheckpointFiles value) {

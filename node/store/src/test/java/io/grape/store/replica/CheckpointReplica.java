@@ -34,6 +34,8 @@ import io.grape.store.storage.MappedStore;
 import io.grape.store.testing.TestMachines;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.collection.IndexConfig;
+import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +51,7 @@ public final class CheckpointReplica implements AutoCloseable {
     private static final int EXTENT_BYTES = 1 << 17;
 
     private final int nodeId;
+    private final IndexConfig indexConfig;
     private final Journal journal;
     private final DataStateMachine machine;
     private final InboundRing inbound = new InboundRing(1024, 4 << 20);
@@ -76,12 +79,13 @@ public final class CheckpointReplica implements AutoCloseable {
 
     CheckpointReplica(int nodeId, Config replicaConfig, CheckpointFiles files, CheckpointStep.Listener stepListener) {
         this.nodeId = nodeId;
+        this.indexConfig = replicaConfig.cluster().index();
         this.shared =
                 new CheckpointResources(replicaConfig.cluster().sendLimiter(), new ClientPressure(), "test-" + nodeId);
         Path directory = replicaConfig.directory();
         journal = openJournal(nodeId, replicaConfig);
         DataStateMachine state = TestMachines.data(
-                (id, columns) -> new MappedStore(PointStore.open(storeConfig(
+                (id, columns) -> withIndex(PointStore.open(storeConfig(
                         directory.resolve("collections").resolve(Integer.toString(id)),
                         columns,
                         replicaConfig.segmentRows()))),
@@ -152,8 +156,12 @@ public final class CheckpointReplica implements AutoCloseable {
                 : Journal.open(config);
     }
 
+    private MappedStore withIndex(PointStore points) {
+        return new MappedStore(VectorCollection.of(points, indexConfig));
+    }
+
     private CollectionStore openStore(Path directory, StoreSection section) {
-        return new MappedStore(PointStore.open(
+        return withIndex(PointStore.open(
                 storeConfig(directory, List.of(), section.manifest().sizes().segmentRows()),
                 section.manifest(),
                 Runnable::run));
