@@ -1,5 +1,6 @@
 package io.grape.vectors.segment;
 
+import io.grape.platform.Writeback;
 import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -7,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Zero-fills the next page of a file in the background. Allocating and clearing 2 MiB takes milliseconds, which would
- * otherwise stall the writer.
+ * otherwise stall the writer. The task also starts the {@link Writeback} of the pages that the writer has left.
  *
  * <p>Preallocation is best effort. When the writer needs more space it calls {@link #awaitOrCancel}, which waits for
  * a running task or cancels one that has not started, so zeros never overwrite data. {@link #run} executes on the
@@ -22,6 +23,8 @@ final class PagePreallocator implements Runnable {
     private long from;
     private long to;
     private long filledTo;
+    /** Where the next writeback starts, or 0 before the first request. */
+    private long writtenBackTo;
 
     /**
      * Creates a preallocator.
@@ -42,6 +45,7 @@ final class PagePreallocator implements Runnable {
             return;
         }
         synchronized (this) {
+            writtenBackTo = writtenBackTo == 0 ? start : writtenBackTo;
             from = start;
             to = end;
             pending = true;
@@ -64,7 +68,26 @@ final class PagePreallocator implements Runnable {
     }
 
     @Override
-    public synchronized void run() {
+    public void run() {
+        fill();
+        writeBehind();
+    }
+
+    private void writeBehind() {
+        long start;
+        long end;
+        synchronized (this) {
+            start = writtenBackTo;
+            // The writer is still filling the page before the requested one.
+            end = (from - MappedFile.HUGE_PAGE_BYTES) & -MappedFile.HUGE_PAGE_BYTES;
+            writtenBackTo = Math.max(start, end);
+        }
+        if (start < end) {
+            Writeback.start(file.path(), start, end - start);
+        }
+    }
+
+    private synchronized void fill() {
         if (!pending) {
             return;
         }
