@@ -12,6 +12,9 @@ package io.grape.store.checkpoint;
  */
 public record CheckpointPolicy(
         long entries, long journalBytes, long intervalNs, long minIntervalNs, Trailing trailing) {
+    /** A limit of at most this many entries is exact, because {@code minIntervalNs} would make replicas miss turns. */
+    private static final long MAX_EXACT_ENTRIES = 1_000;
+
     /** Number of distinct stagger offsets. */
     private static final int STAGGER_SLOTS = 1024;
 
@@ -62,6 +65,11 @@ public record CheckpointPolicy(
     double progress(long entriesSince, long bytesSince, long elapsedNs) {
         double logProgress = Math.max((double) entriesSince / entries, (double) bytesSince / journalBytes);
         return Math.max(logProgress, (double) elapsedNs / intervalNs);
+    }
+
+    /** Returns whether a replica may checkpoint before a threshold, at its turn. */
+    boolean allowsTurns() {
+        return entries > MAX_EXACT_ENTRIES;
     }
 
     /** Returns whether log growth alone requires a checkpoint, regardless of the entry types. */

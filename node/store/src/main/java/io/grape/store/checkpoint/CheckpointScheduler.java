@@ -89,7 +89,9 @@ public final class CheckpointScheduler {
             return 0;
         }
         double progress = Math.max(work.progress(), policy.progress(entries, bytes, elapsedNs));
-        if (progress < 1 && !members.turns().hasTurn(lastIndex, index, progress)) {
+        CheckpointTurns turns = members.turns();
+        boolean hasTurn = policy.allowsTurns() && turns.hasTurn(lastIndex, index, progress);
+        if (progress < 1 && !hasTurn) {
             return 0;
         }
         capture(index, nowNs);

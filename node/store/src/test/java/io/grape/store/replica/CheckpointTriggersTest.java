@@ -91,10 +91,10 @@ class CheckpointTriggersTest {
     @Test
     void replicasTakeTurnsAlsoAfterRestartingTogether() throws Exception {
         try (CheckpointCluster cluster =
-                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(1_000, 1_000), 4096)) {
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(2_000, 2_000), 4096)) {
             cluster.startAll();
             cluster.createCollection("a");
-            for (int turn = 256; turn <= 9 * 256; turn += 256) {
+            for (int turn = 512; turn <= 9 * 512; turn += 512) {
                 long index = turn;
                 cluster.write(1, index, 2 * index - cluster.leader().log().lastIndex());
                 cluster.awaitConvergence();
@@ -106,9 +106,9 @@ class CheckpointTriggersTest {
                                     .checkpoints()
                                     .counters()
                                     .lastIndex())
-                            .isLessThanOrEqualTo(index - 256);
+                            .isLessThanOrEqualTo(index - 512);
                 }
-                if (turn == 4 * 256) {
+                if (turn == 4 * 512) {
                     List.of(1, 2, 3).forEach(cluster::stop);
                     cluster.startAll();
                 }
