@@ -14,6 +14,8 @@ FROM eclipse-temurin:25-jdk
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 RUN useradd --system --create-home --uid 10001 grape && mkdir -p /var/lib/grape && chown grape /var/lib/grape
 COPY --from=unpack /opt/grape /opt/grape
+# Otherwise every new container would create the class cache.
+RUN /opt/grape/bin/grape aot-cache
 USER 10001
 # The data is in grape-data below this directory. No variable says so, so that a node with Qdrant's storage path refuses to start.
 WORKDIR /var/lib/grape

@@ -14,6 +14,7 @@
             <outputDirectory/>
             <includes>
                 <include>LICENSE</include>
+                <include>bin/class-cache</include>
                 <include>bin/find-jdk</include>
                 <include>bin/jvm-flags</include>
                 <include>data/README.md</include>

@@ -3,6 +3,7 @@ package io.grape.benchmarks.harness;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.StealTime;
 import io.grape.cli.OptionRules;
+import io.grape.testbed.process.NodeLaunchCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ public abstract class BenchmarkCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws IOException {
         applyOptions();
+        System.setProperty(NodeLaunchCommand.WARM_PROPERTY, Boolean.toString(!common.isQuick()));
         initialStealTime = StealTime.now();
         run();
         return hasFailed ? 1 : 0;

@@ -3,7 +3,10 @@ package io.grape.cli;
 import io.grape.gateway.Gateway;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
+import io.grape.server.security.ServerKey;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -17,13 +20,20 @@ final class NodeRunner {
      * @param out receives the startup banner
      */
     static int run(NodeConfig config, BootstrapPolicy bootstrapPolicy, PrintWriter out) throws InterruptedException {
-        try (ServedNode served = ServedNode.launch(config, bootstrapPolicy)) {
+        try (ServedNode served = ServedNode.launchCold(config, bootstrapPolicy)) {
             // On SIGTERM or SIGINT, the JVM waits for this hook to close the node before exiting.
             Runtime.getRuntime().addShutdownHook(new Thread(served::close, "stop-node"));
             Optional<Gateway> gateway = served.awaitGateway();
-            // Promotes the objects of startup while the groups are still recovering and electing. Otherwise the first
-            // young collections would copy them, and pause a node that is by then serving requests.
+            Duration limit = Duration.ofSeconds(config.operation().warmUpSeconds());
+            if (gateway.isPresent() && limit.isPositive()) {
+                gateway.get().connectEarly(new String(ServerKey.credentials(System.getenv()), StandardCharsets.UTF_8));
+                boolean usesTls = gateway.get().httpUrl().startsWith("https:");
+                new WarmUp(WarmUp.ROUNDS, limit, usesTls).run();
+            }
+            // Frees the buffers of the warm-up and promotes the objects of startup. Otherwise the first young
+            // collections would copy them, and pause a node that is by then serving requests.
             System.gc();
+            served.node().setWarmingUp(false);
             printBanner(config, gateway, out);
             served.node().awaitShutdown();
         }

@@ -60,6 +60,16 @@ public final class ServedNode implements Host, AutoCloseable {
 
     /** Starts the node. The gateway starts beside it, so that probes answer during recovery and Raft does not wait. */
     public static ServedNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
+        return launch(config, bootstrapPolicy, environment, false);
+    }
+
+    /** Starts a node that is not ready until the caller clears {@link GrapeNode#setWarmingUp}. */
+    static ServedNode launchCold(NodeConfig config, BootstrapPolicy bootstrapPolicy) {
+        return launch(config, bootstrapPolicy, NodeEnvironment.DEFAULT, true);
+    }
+
+    private static ServedNode launch(
+            NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment, boolean isCold) {
         checkExposure(config, config.bindEndpoint());
         ServedNode served =
                 new ServedNode(config, config.operation().security().openAuthenticator(AuditLog.disabled()));
@@ -71,6 +81,7 @@ public final class ServedNode implements Host, AutoCloseable {
                         task -> Thread.ofPlatform().name("grape-gateway-start").start(task));
             }
             GrapeNode node = GrapeNode.launch(config, bootstrapPolicy, environment);
+            node.setWarmingUp(isCold);
             served.node = node;
             served.pages = node.statusPages();
             return served;

@@ -32,6 +32,7 @@ class LauncherTest {
         root = Files.createDirectories(directory.resolve("a root"));
         copy("grape");
         copy("bin/grape");
+        copy("bin/class-cache");
         copy("bin/find-jdk");
         copy("bin/jvm-flags");
         Files.createDirectories(root.resolve("node/store/src/main"));
@@ -50,7 +51,7 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"grape", "mvnw", "bin/grape", "bin/find-jdk", "bin/fetch-data"})
+    @ValueSource(strings = {"grape", "mvnw", "bin/grape", "bin/class-cache", "bin/find-jdk", "bin/fetch-data"})
     void scriptsAreValidPosixShell(String script) throws Exception {
         assertThat(execute(List.of("sh", "-n", Repository.root().resolve(script).toString()), directory))
                 .isEqualTo(new Outcome(0, ""));
@@ -72,7 +73,6 @@ class LauncherTest {
     @CsvSource({
         "serve, true",
         "serve --config a, true",
-        "aot-cache, true",
         "bench micro, true",
         "simulate, true",
         "'', false",
@@ -138,15 +138,82 @@ class LauncherTest {
     }
 
     @Test
-    void aotCacheIsRecordedOnRequestAndDiscardedByTheNextBuild() throws Exception {
-        Path cache = root.resolve("node/cli/target/launcher/grape.aot");
-        assertThat(launch(root.resolve("grape"), "aot-cache").output()).contains("<-XX:AOTCacheOutput=" + cache + ">");
+    void nodesThatStartTogetherCreateOneCacheWhichLastsUntilAJarOrTheJdkChanges() throws Exception {
+        stubRecorder("");
+        Path jar = Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("a.jar"));
+        Path launcher = root.resolve("bin/grape");
+        assertThat(launch(launcher, "status").output()).doesNotContain("AOT");
 
-        Files.createFile(cache);
-        assertThat(launch(root.resolve("grape"), "serve").output()).contains("<-XX:AOTCache=" + cache + ">");
+        String together = "\"$0\" serve & \"$0\" serve & \"$0\" serve & wait";
+        assertThat(execute(List.of("sh", "-c", together, launcher.toString()), directory)
+                        .output()
+                        .lines())
+                .filteredOn(line -> line.startsWith("<-XX:AOTCache=" + root))
+                .hasSize(3);
+        assertThat(launch(launcher, "status").output()).contains("-XX:AOTCache=");
+        assertThat(recordings()).singleElement().asString().contains("--add-modules=jdk.incubator.vector");
 
-        Files.delete(cache.resolveSibling("built"));
-        assertThat(launch(root.resolve("grape"), "serve").output()).doesNotContain("AOT");
+        Files.writeString(jar, "changed");
+        launch(launcher, "serve");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.10\"\n");
+        launch(launcher, "serve");
+        assertThat(launch(launcher, "aot-cache").exitCode()).isZero();
+        assertThat(recordings()).hasSize(4);
+        assertThat(root.resolve("cache").toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void failedCacheCreationIsNotRepeatedAndTheNodeStarts() throws Exception {
+        stubRecorder("exit 1");
+        for (int start = 0; start < 2; start++) {
+            assertThat(launch(root.resolve("grape"), "serve").output())
+                    .endsWith("<serve>\n")
+                    .doesNotContain("AOT");
+        }
+        assertThat(recordings()).hasSize(1);
+        assertThat(launch(root.resolve("grape"), "aot-cache").exitCode()).isEqualTo(ExitCode.INTERNAL_ERROR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GRAPE_AOT_CACHE=off", "GRAPE_AOT_CACHE=/dev/null/cache", "GRAPE_JAVA_OPTS=-Xshare:off"})
+    void nodeStartsWithoutACacheThatIsDisabledOrUnwritable(String variable) throws Exception {
+        stubRecorder("");
+        assertThat(execute(List.of("env", variable, root.resolve("bin/grape").toString(), "serve"), directory)
+                        .output())
+                .startsWith("<")
+                .endsWith("<serve>\n")
+                .doesNotContain("AOT");
+    }
+
+    @Test
+    void terminationDuringCacheCreationLeavesNoProcessOrFile() throws Exception {
+        stubRecorder("echo $$ > pid; kill $LAUNCHER; exec sleep 600");
+        String script = "export LAUNCHER=$$; exec \"$0\" serve";
+        Outcome outcome =
+                execute(List.of("sh", "-c", script, root.resolve("bin/grape").toString()), directory);
+
+        assertThat(outcome.exitCode()).isEqualTo(143);
+        assertThat(ProcessHandle.of(Long.parseLong(
+                        Files.readString(directory.resolve("pid")).strip())))
+                .isEmpty();
+        assertThat(root.resolve("cache")).isEmptyDirectory();
+    }
+
+    /** Installs a JVM that writes a cache when asked, and runs a script in place of the training run. */
+    private void stubRecorder(String training) throws IOException {
+        executable(jdk.resolve("bin/java"), """
+                for argument; do
+                    echo "<$argument>"
+                    case $argument in
+                        -XX:AOTMode=record) echo "$*" >> recordings; %s ;;
+                        -XX:AOTCache=*.tmp/cache) echo classes > "${argument#*=}" ;;
+                    esac
+                done
+                """.formatted(training));
+    }
+
+    private List<String> recordings() throws IOException {
+        return Files.readAllLines(directory.resolve("recordings"));
     }
 
     @Test

@@ -28,7 +28,9 @@ class QuietCommandsTest {
     @Test
     void helpAndStatusPrintNoWarningEvenWithAnUnusableCache() throws IOException {
         assertThat(grape(ExitCode.OK, "--help")).startsWith("Usage: grape");
-        Files.writeString(directory.resolve("grape.aot"), "recorded by another JVM");
+        // A class path with directories cannot be recorded, so the launcher leaves an empty file.
+        grape("aot-cache");
+        Files.writeString(directory.resolve("cache").toFile().listFiles()[0].toPath(), "recorded by another JVM");
         try (EmbeddedGrape grape = EmbeddedGrape.start(TestNode.config(directory.resolve("data")))) {
             grape.client().createCollection("films", 1, Metric.DOT);
             assertThat(grape("status --json -e " + grape.node().config().endpoint())
@@ -87,7 +89,7 @@ class QuietCommandsTest {
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("GRAPE_CLASSPATH", System.getProperty("java.class.path"));
         environment.put("GRAPE_WORK_DIR", directory.toString());
-        environment.put("GRAPE_AOT_CACHE", directory.resolve("grape.aot").toString());
+        environment.put("GRAPE_AOT_CACHE", directory.resolve("cache").toString());
         Process process = builder.start();
         String output = process.inputReader().readAllAsString();
         assertThat(output).as(arguments).doesNotContainPattern(JVM_WARNING).doesNotContain("scalar kernels");

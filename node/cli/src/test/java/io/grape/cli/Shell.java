@@ -56,6 +56,7 @@ final class Shell implements AutoCloseable {
                 script.replace(
                         " serve",
                         " serve --parent-pid " + ProcessHandle.current().pid()));
+        builder.environment().put("GRAPE_WARM_UP_MAX_S", "0");
         builder.environment().putAll(environment);
         // The nodes share one machine.
         builder.environment()

@@ -131,8 +131,9 @@ public final class StartupBenchmark {
     }
 
     private static void measureStartup(CacheState cacheState, Path config, float[] query) throws Exception {
-        Process process = new ProcessBuilder(command(config))
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command(config));
+        builder.environment().putIfAbsent("GRAPE_WARM_UP_MAX_S", "0");
+        Process process = builder.redirectErrorStream(true)
                 .redirectOutput(config.resolveSibling("node.log").toFile())
                 .start();
         while (!isJvm(process) && process.isAlive()) {

@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.admin.AdminRoutes;
 import io.grape.gateway.console.ConsoleRoutes;
+import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
@@ -21,10 +22,12 @@ import java.util.List;
 public final class Gateway implements AutoCloseable {
     private final GatewaySettings settings;
     private final Deque<Runnable> closers = new ArrayDeque<>();
+    private final Backend backend;
     private int httpPort;
     private int grpcPort;
 
-    private Gateway(GatewaySettings settings) {
+    private Gateway(GatewaySettings settings, Backend backend) {
+        this.backend = backend;
         this.settings = settings;
     }
 
@@ -35,9 +38,9 @@ public final class Gateway implements AutoCloseable {
      */
     public static Gateway start(GatewaySettings settings, Host host) {
         checkExposure(settings, host.authenticate("") == null);
-        Gateway gateway = new Gateway(settings);
+        Gateway gateway = new Gateway(settings, new Backend(host, settings.limits()));
         try {
-            gateway.open(new Backend(host, settings.limits()));
+            gateway.open();
         } catch (RuntimeException ex) {
             gateway.close();
             throw ex;
@@ -45,7 +48,7 @@ public final class Gateway implements AutoCloseable {
         return gateway;
     }
 
-    private synchronized void open(Backend backend) {
+    private synchronized void open() {
         closers.push(backend::close);
         HttpServer http = HttpServer.start(settings, backend, routes(backend));
         closers.push(http::close);
@@ -88,6 +91,17 @@ public final class Gateway implements AutoCloseable {
                             + " could read and change all data; set GRAPE_SERVER_API_KEY to a key of your choice,"
                             + " set security.keys-file, or pass --insecure (security.insecure)");
         }
+    }
+
+    /** Connects to the node in the background, so that the first request need not. Does nothing if the key is invalid. */
+    public void connectEarly(String key) {
+        Thread.ofVirtual().name("grape-gateway-connect").start(() -> {
+            try {
+                var _ = backend.operations(key);
+            } catch (ApiException | GrapeException _) {
+                // The first request connects with its own key, and reports any failure.
+            }
+        });
     }
 
     /** Returns the bound HTTP port. */

@@ -144,6 +144,11 @@ public final class GrapeNode implements AutoCloseable {
         return Objects.requireNonNull(telemetry).pages();
     }
 
+    /** Sets whether the readiness probe fails because the process is warming up. The node serves requests regardless. */
+    public void setWarmingUp(boolean value) {
+        Objects.requireNonNull(telemetry).health().setWarmingUp(value);
+    }
+
     /** Adds a request that a gateway rejected for a missing or invalid key to the node's metrics. Thread-safe. */
     public void countAuthenticationFailure() {
         Objects.requireNonNull(telemetry).gatewayAuthenticationFailures().increment();

@@ -218,7 +218,7 @@ final class NodeBuilder {
         InboundAgent ingress = agents.ingress();
         link.setChunkHandler(ingress::onChunk);
         addresses.announceTo(agents.monitoring().monitor().peers()::suspected);
-        BooleanSupplier isWarm = groups.metadata().status().lastIndex() == 0 ? () -> true : stores.prepareForSearches();
+        BooleanSupplier isWarm = groups.metadata().status().lastIndex() == 0 ? () -> true : warmCheck(stores);
         var expiry = new ExpiryAgent(groups::dataGroups, clock, SystemEpochClock.INSTANCE);
         Agent expiryProposer = expiry.proposingAgent(Proposer.into(node.rings()));
         startBackgroundThreads(stores, storage, agents.monitoring(), expiry, node, threads);
@@ -249,6 +249,12 @@ final class NodeBuilder {
                         groups, replicas.cluster(), agents.monitoring().monitor(), health),
                 health::localProblems);
         return groups.metadata().status();
+    }
+
+    /** A restarted node takes its groups back once both its indexes and its code are ready. */
+    private BooleanSupplier warmCheck(CollectionStores stores) {
+        BooleanSupplier areIndexesReady = stores.prepareForSearches();
+        return () -> areIndexesReady.getAsBoolean() && !telemetry.health().isWarmingUp();
     }
 
     /** The transport does not depend on storage, so it opens in parallel with recovery. */

@@ -230,4 +230,8 @@ final class NodeTelemetry {
     StatusPages pages() {
         return pages;
     }
+
+    NodeHealth health() {
+        return health;
+    }
 }

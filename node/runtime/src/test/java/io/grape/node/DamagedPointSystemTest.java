@@ -259,7 +259,8 @@ class DamagedPointSystemTest {
     }
 
     private static OperationSettings withoutScrub(OperationSettings settings) {
-        return new OperationSettings(settings.http(), settings.security(), settings.balance(), settings.threads(), 0);
+        return new OperationSettings(
+                settings.http(), settings.security(), settings.balance(), settings.threads(), 0, 0);
     }
 
     private CollectionClient create(String name) {

@@ -268,7 +268,8 @@ class QuarantineSystemTest {
                 SecuritySettings.none(),
                 BalanceSettings.defaults(),
                 new ThreadSettings(ThreadSettings.embedded().mode(), 0, 2),
-                scrubMibPerSecond);
+                scrubMibPerSecond,
+                0);
         TestNodes nodes = new TestNodes(
                 directory,
                 new CheckpointSettings(1_000, 1, 0, 256),

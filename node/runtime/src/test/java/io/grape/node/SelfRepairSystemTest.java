@@ -274,6 +274,7 @@ class SelfRepairSystemTest {
                                 SecuritySettings.none(),
                                 new BalanceSettings(false, 64, 1),
                                 ThreadSettings.embedded(),
-                                8))));
+                                8,
+                                0))));
     }
 }

@@ -1,6 +1,7 @@
 package io.grape.testbed.process;
 
 import io.grape.cli.GrapeCli;
+import io.grape.node.config.OperationSettings;
 import io.grape.platform.JavaCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,9 @@ import java.util.List;
 
 /** Builds the command that starts a node through the {@code bin/grape} launcher, as in production. */
 public final class NodeLaunchCommand {
+    /** If this system property is true, nodes warm up and use the class cache, as those of users do. */
+    public static final String WARM_PROPERTY = "grape.nodes.warm";
+
     private NodeLaunchCommand() {}
 
     /**
@@ -24,11 +28,19 @@ public final class NodeLaunchCommand {
     public static List<String> of(Class<?> main, List<String> options) {
         String home = System.getProperty("grape.home");
         Path launcher = Path.of(home == null ? "." : home, "bin", "grape").toAbsolutePath();
+        String startup = Boolean.getBoolean(WARM_PROPERTY) && main == GrapeCli.class
+                ? "GRAPE_WARM_UP_MAX_S="
+                        + System.getenv()
+                                .getOrDefault(
+                                        "GRAPE_WARM_UP_MAX_S",
+                                        Integer.toString(OperationSettings.DEFAULT_WARM_UP_SECONDS))
+                : "GRAPE_AOT_CACHE=off";
         return home == null || !Files.isExecutable(launcher)
                 ? JavaCommand.of(main.getName(), options)
                 // env and the launcher both exec, so the node keeps the pid of the started process.
                 : List.of(
                         "/usr/bin/env",
+                        startup,
                         "GRAPE_CLASSPATH=" + System.getProperty("java.class.path"),
                         "GRAPE_MAIN_CLASS=" + main.getName(),
                         "GRAPE_JAVA_OPTS=" + String.join(" ", options),

@@ -6,12 +6,16 @@ import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
+import io.grape.platform.QuietScope;
 import io.grape.server.security.AuditLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.Marker;
 
 /**
  * Configures Logback to write to stderr, leaving stdout for command output.
@@ -27,6 +31,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
+        context.addTurboFilter(new QuietFilter());
         if (System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
@@ -65,5 +70,18 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         pattern.setPattern(PATTERN);
         pattern.start();
         return pattern;
+    }
+
+    private static final class QuietFilter extends TurboFilter {
+        @Override
+        public FilterReply decide(
+                Marker marker,
+                ch.qos.logback.classic.Logger logger,
+                Level level,
+                String format,
+                Object[] arguments,
+                Throwable cause) {
+            return QuietScope.isActive() ? FilterReply.DENY : FilterReply.NEUTRAL;
+        }
     }
 }

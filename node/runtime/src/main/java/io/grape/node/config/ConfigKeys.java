@@ -337,6 +337,12 @@ public final class ConfigKeys {
                     "Maximum rate at which a node verifies stored data in the background; 0 disables the scrub",
                     config -> config.operation().scrubMibPerSecond()),
             new ConfigKey(
+                    "warm-up",
+                    "max-s",
+                    "s",
+                    "Maximum time for which grape serve exercises its request code before it reports ready; 0 disables the warm-up",
+                    config -> config.operation().warmUpSeconds()),
+            new ConfigKey(
                     "http",
                     "enabled",
                     "true or false",

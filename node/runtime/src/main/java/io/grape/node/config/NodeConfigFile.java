@@ -280,7 +280,8 @@ public final class NodeConfigFile {
                         security(),
                         balance(),
                         threads(),
-                        integer("scrub", "mib-per-s", OperationSettings.DEFAULT_SCRUB_MIB_PER_SECOND)));
+                        integer("scrub", "mib-per-s", OperationSettings.DEFAULT_SCRUB_MIB_PER_SECOND),
+                        integer("warm-up", "max-s", OperationSettings.DEFAULT_WARM_UP_SECONDS)));
     }
 
     private int groups() {

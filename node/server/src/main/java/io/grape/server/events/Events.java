@@ -1,5 +1,6 @@
 package io.grape.server.events;
 
+import io.grape.platform.QuietScope;
 import java.util.concurrent.TimeUnit;
 import jdk.jfr.FlightRecorder;
 
@@ -17,29 +18,33 @@ public final class Events {
 
     /** Records a change of a group's leader or term. */
     public static void leadership(int group, long term, int leader, boolean isLocal) {
-        if (FlightRecorder.isInitialized()) {
+        if (isRecorded()) {
             LeadershipEvent.record(group, term, leader, isLocal);
         }
     }
 
     /** Records a journal sync if it was slow. */
     public static void journalSync(long durationNs) {
-        if (durationNs >= SLOW_SYNC_NS && FlightRecorder.isInitialized()) {
+        if (durationNs >= SLOW_SYNC_NS && isRecorded()) {
             SlowSyncEvent.record(durationNs);
         }
     }
 
     /** Records a slow request. */
     public static void slowRequest(String kind, boolean rejected, long durationNs) {
-        if (FlightRecorder.isInitialized()) {
+        if (isRecorded()) {
             SlowRequestEvent.record(kind, rejected, durationNs);
         }
     }
 
     /** Records a completed step of a checkpoint or snapshot installation. */
     public static void checkpointStep(int group, String step) {
-        if (FlightRecorder.isInitialized()) {
+        if (isRecorded()) {
             CheckpointStepEvent.record(group, step);
         }
+    }
+
+    private static boolean isRecorded() {
+        return FlightRecorder.isInitialized() && !QuietScope.isActive();
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Live: no thread has failed.
  *   <li>Started: the journal has been recovered and the threads are running.
- *   <li>Ready: live, started and not stopping, the node holds the data assigned to it,
+ *   <li>Ready: live, started, neither warming up nor stopping, the node holds the data assigned to it,
  *       and every local replica is free of problems that affect readiness,
  *       has replayed its log, and has an apply lag of at most {@link #MAX_LAG_ENTRIES}.
  * </ul>
@@ -32,6 +32,7 @@ public final class NodeHealth {
     private volatile Map<Integer, Long> lastIndexesAtStart = Map.of();
     private volatile Supplier<List<Integer>> awaitedGroups = List::of;
     private volatile Supplier<List<Problem>> problems = List::of;
+    private volatile boolean warmingUp;
     private volatile boolean stopping;
 
     /** @param failure supplies the exception that terminated a node thread, or null */
@@ -54,6 +55,16 @@ public final class NodeHealth {
     /** Sets the source of the health problems that this node has found. */
     public void setProblems(Supplier<List<Problem>> source) {
         problems = source;
+    }
+
+    /** Sets whether the node is not ready because its process is warming up. */
+    public void setWarmingUp(boolean value) {
+        warmingUp = value;
+    }
+
+    /** Returns whether the process is warming up. */
+    public boolean isWarmingUp() {
+        return warmingUp;
     }
 
     /** Marks the node as not ready because it is shutting down. */
@@ -82,6 +93,9 @@ public final class NodeHealth {
         List<String> reasons = new ArrayList<>(livenessFailures());
         if (!hasStarted()) {
             reasons.add("the node is starting");
+        }
+        if (warmingUp) {
+            reasons.add("the node is warming up");
         }
         if (stopping) {
             reasons.add("the node is stopping");

@@ -149,6 +149,7 @@ public final class LocalCluster implements AutoCloseable {
                   directory: '%s'
                 sync:
                   policy: %s
+                warm-up: { max-s: 0 }
                 """.formatted(
                                 nodeId,
                                 httpSection(nodeId),

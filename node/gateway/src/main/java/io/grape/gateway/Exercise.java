@@ -1,0 +1,165 @@
+package io.grape.gateway;
+
+import com.google.protobuf.TextFormat;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.qdrant.client.grpc.Points;
+import io.qdrant.client.grpc.PointsGrpc;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Sends typical upserts and searches to a gateway over REST and gRPC. It creates a collection, and does not delete it. */
+public final class Exercise {
+    private static final int DIMENSION = 32;
+    private static final int POINTS_PER_ROUND = 64;
+    private static final int REPEATS_PER_ROUND = 4;
+    private static final int TIMEOUT_MS = 30_000;
+
+    private static final List<String> REST_OPTIONS = List.of(
+            "'with_payload': false",
+            "'with_payload': true, 'params': {'hnsw_ef': 16}",
+            "'filter': {'must': [{'key': 'tag', 'match': {'value': 't1'}}]}",
+            "'filter': {'must': [{'key': 'rank', 'range': {'gte': 9}}], 'must_not': [{'key': 'rank', 'match': {'value': 20}}]}");
+    private static final List<String> GRPC_OPTIONS =
+            List.of("with_payload {enable: true}", "filter {must {field {key: 'tag' match {keyword: 't1'}}}}");
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final String url;
+    private final String key;
+    private final @Nullable SSLSocketFactory tls;
+
+    private Exercise(String url, String key, @Nullable SSLSocketFactory tls) {
+        this.url = url;
+        this.key = key;
+        this.tls = tls;
+    }
+
+    /**
+     * Sends rounds of requests, and throws if one fails.
+     *
+     * @param gateway a gateway that listens on 127.0.0.1
+     * @param key an admin key
+     * @param ca the issuer of the gateway's certificate, or null for plain text
+     * @param continues tests the number of completed rounds
+     */
+    public static void run(Gateway gateway, String key, @Nullable Path ca, IntPredicate continues)
+            throws IOException, GeneralSecurityException {
+        var exercise = new Exercise(gateway.httpUrl() + "/collections/exercise", key, ca == null ? null : trusting(ca));
+        ChannelCredentials credentials = ca == null
+                ? InsecureChannelCredentials.create()
+                : TlsChannelCredentials.newBuilder().trustManager(ca.toFile()).build();
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("api-key", Metadata.ASCII_STRING_MARSHALLER), key);
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress("127.0.0.1", gateway.grpcPort()), credentials)
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .directExecutor()
+                .build();
+        try {
+            for (int round = 0; continues.test(round); round++) {
+                exercise.restRound(round);
+                exercise.grpcRound(
+                        PointsGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+            }
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private void restRound(int round) throws IOException {
+        if (round == 0) {
+            send("PUT", "", "{'vectors': {'size': " + DIMENSION + ", 'distance': 'Cosine'}}");
+            send("PUT", "/index?wait=true", "{'field_name': 'tag', 'field_schema': 'keyword'}");
+        }
+        StringJoiner points = new StringJoiner(", ", "{'points': [", "]}");
+        for (int i = 0; i < POINTS_PER_ROUND; i++) {
+            points.add("{'id': %s, 'vector': %s, 'payload': {'tag': 't%s', 'rank': %s}}"
+                    .formatted(round * POINTS_PER_ROUND + i, vector(), i % 4, i));
+        }
+        send("PUT", "/points?wait=true", points.toString());
+        for (String options : REST_OPTIONS) {
+            String rest = vector() + ", 'limit': 10, " + options + "}";
+            send("POST", "/points/search", "{'vector': " + rest);
+            for (int i = 0; i < REPEATS_PER_ROUND; i++) {
+                send("POST", "/points/query", "{'query': " + rest);
+            }
+        }
+    }
+
+    private void grpcRound(PointsGrpc.PointsBlockingStub stub) throws IOException {
+        String dense = "{dense {data: " + vector() + "}}";
+        String point = "{id {num: 0} vectors {vector " + dense + "} payload {key: 'tag' value {string_value: 't0'}}}";
+        var _ = stub.upsert(
+                TextFormat.parse("collection_name: 'exercise' wait: true points " + point, Points.UpsertPoints.class));
+        for (String options : GRPC_OPTIONS) {
+            var query = TextFormat.parse(
+                    "collection_name: 'exercise' limit: 10 query {nearest " + dense + "} " + options,
+                    Points.QueryPoints.class);
+            for (int i = 0; i < REPEATS_PER_ROUND; i++) {
+                var _ = stub.query(query);
+            }
+        }
+    }
+
+    private String vector() {
+        return Arrays.toString(random.doubles(DIMENSION, -1, 1).toArray());
+    }
+
+    /** Sends JSON that is written with single quotes. */
+    private void send(String method, String path, String json) throws IOException {
+        var connection = (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
+        if (connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(tls);
+        }
+        connection.setRequestMethod(method);
+        connection.setRequestProperty("Content-Type", "application/json");
+        connection.setRequestProperty("api-key", key);
+        connection.setReadTimeout(TIMEOUT_MS);
+        connection.setDoOutput(true);
+        connection.getOutputStream().write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        try (InputStream reply = connection.getInputStream()) {
+            reply.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    private static SSLSocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        try (InputStream in = Files.newInputStream(ca)) {
+            store.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context.getSocketFactory();
+    }
+}
