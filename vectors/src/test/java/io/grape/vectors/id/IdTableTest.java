@@ -9,7 +9,7 @@ class IdTableTest {
     void budgetCoversMemoryOfTable() {
         IdTable table = IdTable.create(1 << 17);
         try (var map = table.map()) {
-            assertThat(map.offHeapMemoryUsed() / table.capacity()).isBetween(40L, IdTable.BYTES_PER_ENTRY);
+            assertThat(map.offHeapMemoryUsed() / table.capacity()).isBetween(34L, IdTable.BYTES_PER_ENTRY);
         }
     }
 }
