@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
@@ -78,7 +79,8 @@ public final class Exercise {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("api-key", Metadata.ASCII_STRING_MARSHALLER), key);
         ManagedChannel channel = NettyChannelBuilder.forAddress(
-                        new InetSocketAddress("127.0.0.1", gateway.grpcPort()), credentials)
+                        new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], gateway.grpcPort()),
+                        credentials)
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .directExecutor()
                 .build();
