@@ -69,7 +69,9 @@ public record RoleCpu(Map<String, Double> seconds) implements Serializable {
     }
 
     static String roleOf(String threadName) {
-        return threadName.replaceAll("^grape-(\\d+-)?|[-#]\\d+|-$", "");
+        String role = threadName.replaceAll("^grape-(\\d+-)?|[-#]\\d+|-$", "");
+        // A node's gateway has a client thread of its own.
+        return role.equals(CLIENT) ? "gateway client" : role;
     }
 
     /** Returns the time of all roles except the {@link #CLIENT}. */

@@ -15,6 +15,11 @@ class RoleCpuTest {
     }
 
     @Test
+    void gatewaysClientThreadIsAServerRole() {
+        assertThat(RoleCpu.roleOf("grape-client")).isNotEqualTo(RoleCpu.CLIENT);
+    }
+
+    @Test
     void clientIsNotPartOfTheServers() {
         RoleCpu cpu = new RoleCpu(Map.of("apply", 1.0, "sync", 2.0, RoleCpu.CLIENT, 4.0));
 
