@@ -106,7 +106,10 @@ public final class Exercise {
                     .formatted(round * POINTS_PER_ROUND + i, vector(), i % 4, i));
         }
         send("PUT", "/points?wait=true", points.toString());
+        send("POST", round % 2 == 0 ? "/points/count" : "/points/scroll", "{}");
         for (String options : REST_OPTIONS) {
+            // The first request for each collection looks it up.
+            send("GET", "/exists", "");
             String rest = vector() + ", 'limit': 10, " + options + "}";
             send("POST", "/points/search", "{'vector': " + rest);
             for (int i = 0; i < REPEATS_PER_ROUND; i++) {
@@ -144,8 +147,10 @@ public final class Exercise {
         connection.setRequestProperty("Content-Type", "application/json");
         connection.setRequestProperty("api-key", key);
         connection.setReadTimeout(TIMEOUT_MS);
-        connection.setDoOutput(true);
-        connection.getOutputStream().write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        if (!json.isEmpty()) {
+            connection.setDoOutput(true);
+            connection.getOutputStream().write(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        }
         try (InputStream reply = connection.getInputStream()) {
             reply.transferTo(OutputStream.nullOutputStream());
         }
