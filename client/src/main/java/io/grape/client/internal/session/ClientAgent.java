@@ -25,6 +25,9 @@ final class ClientAgent implements Agent {
     /** Time after the first session in which those with the other members normally open. */
     private static final long CONNECT_PERIOD_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Number of unanswered writes from which further ones are batched. */
+    private static final int BATCHING_WRITES = 4;
+
     private final ClientNetwork network;
     private final NanoClock clock;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions;
@@ -37,6 +40,7 @@ final class ClientAgent implements Agent {
     private long nextTickNs;
     private long connectedNs;
     private volatile boolean isIdle;
+    private volatile boolean isBatchingWrites;
 
     ClientAgent(
             ClientNetwork network,
@@ -83,6 +87,12 @@ final class ClientAgent implements Agent {
             }
         }
         updateIdleState(nowNs);
+        boolean isBatchingNow = requests.pendingWrites() >= BATCHING_WRITES;
+        if (isBatchingNow != isBatchingWrites) {
+            isBatchingWrites = isBatchingNow;
+            // Forces another duty cycle, for a write that was submitted without a wakeup during this one.
+            work++;
+        }
         return work;
     }
 
@@ -95,6 +105,15 @@ final class ClientAgent implements Agent {
         if (isIdleNow != isIdle) {
             isIdle = isIdleNow;
         }
+    }
+
+    /**
+     * Returns whether a new write may wait until the next reply wakes this thread, or its park of at most a millisecond
+     * ends. As in Nagle's algorithm (RFC 896), writes then share a datagram and a wakeup of the leader. Thread-safe.
+     */
+    @HotPath
+    boolean isBatchingWrites() {
+        return isBatchingWrites;
     }
 
     /** See {@link ClientCore#isIdle}. */

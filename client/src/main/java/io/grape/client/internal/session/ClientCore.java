@@ -269,10 +269,20 @@ public final class ClientCore implements AutoCloseable {
 
     @HotPath
     private void enqueue(RequestSlot slot) {
+        // After the offer, the slot belongs to the polling thread.
+        boolean isWrite = slot.isWrite;
         if (!submissions.offer(slot)) {
             throw moreSubmissionsThanSlots();
         }
-        wakeAgent();
+        if (needsWakeup(isWrite)) {
+            wakeAgent();
+        }
+    }
+
+    /** Returns whether a submission must be handled at once. */
+    @HotPath
+    boolean needsWakeup(boolean isWrite) {
+        return !isWrite || !agent.isBatchingWrites() || view.isTerminated();
     }
 
     @HotPath

@@ -670,4 +670,10 @@ final class RequestTracker implements SessionPool.Listener {
                 + WriteWindow.LENGTH + " above the acknowledged sequence (" + window.reportedThrough()
                 + "); nothing was sent";
     }
+
+    /** Returns the number of writes that have a sequence number and no outcome yet. */
+    @HotPath
+    int pendingWrites() {
+        return window.pendingCount();
+    }
 }

@@ -19,6 +19,7 @@ final class WriteWindow {
     private static final int MASK = LENGTH - 1;
 
     private final @Nullable RequestSlot[] pending = new RequestSlot[LENGTH];
+    private int pendingCount;
     private long next;
     private long acknowledgedThrough;
     private volatile long lastSequence;
@@ -43,6 +44,7 @@ final class WriteWindow {
         }
         slot.sequence = next;
         pending[(int) (next & MASK)] = slot;
+        pendingCount++;
         lastSequence = next;
         next++;
     }
@@ -61,6 +63,7 @@ final class WriteWindow {
         }
         acknowledgedThrough = acknowledged;
         pending[(int) (sequence & MASK)] = slot;
+        pendingCount++;
         lastSequence = sequence;
         next = sequence + 1;
         return true;
@@ -72,6 +75,7 @@ final class WriteWindow {
             throw new IllegalStateException("sequence " + sequence + " is not in the window");
         }
         pending[(int) (sequence & MASK)] = null;
+        pendingCount--;
         while (acknowledgedThrough + 1 < next && pending[(int) ((acknowledgedThrough + 1) & MASK)] == null) {
             acknowledgedThrough++;
         }
@@ -84,6 +88,10 @@ final class WriteWindow {
     @Nullable
     RequestSlot get(long sequence) {
         return pending[(int) (sequence & MASK)];
+    }
+
+    int pendingCount() {
+        return pendingCount;
     }
 
     long next() {

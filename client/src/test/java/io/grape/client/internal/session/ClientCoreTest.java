@@ -21,12 +21,31 @@ class ClientCoreTest {
     private static final long SECOND_NS = 1_000_000_000;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final ClientCore core = new ClientCore(
-            new SessionConfig(List.of("node1:9000"), 99, 1, SECOND_NS, 2, false, new byte[0]),
-            cluster,
-            () -> cluster.nowNs,
-            NoOpIdleStrategy.INSTANCE,
-            12345);
+    private ClientCore core = newCore(2);
+
+    private ClientCore newCore(int maxInFlight) {
+        var config = new SessionConfig(List.of("node1:9000"), 99, 1, SECOND_NS, maxInFlight, false, new byte[0]);
+        return new ClientCore(config, cluster, () -> cluster.nowNs, NoOpIdleStrategy.INSTANCE, 12345);
+    }
+
+    @Test
+    void onlyWritesBehindFourUnansweredOnesSkipTheWakeup() {
+        core = newCore(8);
+        write(0);
+        run(SECOND_NS / 10);
+        for (int unanswered = 3; unanswered <= 4; unanswered++) {
+            for (int id = 0; id < unanswered; id++) {
+                write(10L * unanswered + id);
+            }
+            core.doWork();
+
+            assertThat(core.needsWakeup(/* isWrite= */ true)).isEqualTo(unanswered == 3);
+            assertThat(core.needsWakeup(/* isWrite= */ false)).isTrue();
+
+            run(SECOND_NS / 10);
+            assertThat(core.needsWakeup(/* isWrite= */ true)).isTrue();
+        }
+    }
 
     @Test
     void isClosedAfterLosingTheDriver() {
