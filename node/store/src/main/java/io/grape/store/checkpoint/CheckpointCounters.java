@@ -128,6 +128,10 @@ public final class CheckpointCounters {
         hasCheckpoint = true;
     }
 
+    void setRecoveredIndex(long index) {
+        lastIndex = index;
+    }
+
     void recordCapture(long stallNs) {
         maxStallNs = Math.max(maxStallNs, stallNs);
     }

@@ -70,6 +70,7 @@ public final class Checkpointer implements AutoCloseable {
         this.writer = writer;
         this.openStores = openStores;
         this.newest = recovered;
+        counters.setRecoveredIndex(recovered == null ? 0 : recovered.index());
         this.onFailure = onFailure;
         this.clock = clock;
         this.dedicatedExecutor = OnDemandPool.create(1, threadName);

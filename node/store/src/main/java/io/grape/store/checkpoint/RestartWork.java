@@ -15,16 +15,12 @@ final class RestartWork {
     /** Takes much longer to repeat, but the replica serves requests meanwhile, and syncing a graph is expensive. */
     private static final double MAX_INDEXED_ROWS = 250_000;
 
-    private static final long LARGE_LOAD_ROWS = 10_000;
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A load has ended if there is no backlog, and at most this many rows were indexed between two polls. */
-    private static final long MAX_ROWS_AFTER_LOAD = 16;
-
     private final StateMachine machine;
+    private final LoadTracker load = new LoadTracker();
     private long savedAppliedWork;
     private long unsavedRows;
-    private long loadRows;
     private long indexingProgress;
     private long polledAtNs;
     private boolean isLoadIndexed;
@@ -36,7 +32,7 @@ final class RestartWork {
     /** Starts measuring from a state that has just been loaded. */
     void onLoaded(long nowNs) {
         measureIndexing(nowNs);
-        loadRows = 0;
+        load.reset();
         onCheckpoint();
     }
 
@@ -68,11 +64,7 @@ final class RestartWork {
         indexingProgress = total;
         polledAtNs = nowNs;
         unsavedRows += rows;
-        loadRows += rows;
-        if (loadRows >= LARGE_LOAD_ROWS && backlogRows == 0 && rows <= MAX_ROWS_AFTER_LOAD) {
-            isLoadIndexed = true;
-            loadRows = 0;
-        }
+        isLoadIndexed |= load.endsWith(rows, backlogRows);
     }
 
     /** Returns the work since the last checkpoint as a fraction of its limit, or 1 once a large load is indexed. */

@@ -40,6 +40,20 @@ class CheckpointMaintenanceTest {
     }
 
     @Test
+    void countersReportTheRecoveredCheckpoint() throws Exception {
+        try (var cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(100, 0), 64)) {
+            GroupCheckpoints checkpoints = cluster.start(1).checkpoints();
+            cluster.createCollection("a");
+            checkpoints.request();
+            cluster.runUntil("a checkpoint", () -> checkpoints.counters().completed() > 0);
+            cluster.stop(1);
+
+            assertThat(cluster.start(1).checkpoints().counters().lastIndex())
+                    .isEqualTo(checkpoints.counters().lastIndex());
+        }
+    }
+
+    @Test
     void deletionWaitsForBackgroundTasksWithoutTimeout() throws Exception {
         try (var cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(100, 0), 64)) {
             CheckpointReplica replica = cluster.start(1);
