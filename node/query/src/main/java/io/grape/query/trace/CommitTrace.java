@@ -3,6 +3,7 @@ package io.grape.query.trace;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.platform.HotPath;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -41,6 +42,7 @@ public final class CommitTrace {
     private long arrivalNs;
     private long appendedNs;
     private long stageStartNs;
+    private boolean isLeadershipLost;
 
     /** Creates a trace that reports to a node's tracer. */
     public CommitTrace(RequestTracer tracer) {
@@ -53,6 +55,8 @@ public final class CommitTrace {
         operation = write.operation();
         collectionId = write.collectionId();
         groupId = group;
+        isLeadershipLost = false;
+        Arrays.fill(durationsNs, 0);
         writes = 1;
         lastIndex = index;
         appendedNs = cycleNs;
@@ -87,7 +91,8 @@ public final class CommitTrace {
         long durationNs = nowNs - stageStartNs;
         durationsNs[stage.ordinal()] = durationNs;
         stageStartNs = nowNs;
-        if (stage == Stage.APPLY
+        boolean isLast = stage == Stage.APPLY || isLeadershipLost;
+        if (isLast
                 && nowNs - arrivalNs >= RequestTracer.SLOW_REQUEST_NS
                 && operation.routing().isSharded()) {
             tracer.onSlowCommit(this, nowNs);
@@ -95,10 +100,16 @@ public final class CommitTrace {
         return durationNs;
     }
 
+    /** Makes the current stage the last, because this node can no longer tell whether the writes commit. */
+    public void onLeadershipLost() {
+        isLeadershipLost = true;
+    }
+
     String describe(long nowNs) {
         StringBuilder line =
                 new StringBuilder("collection=").append(PlanText.name(tracer.collectionNames.apply(collectionId)));
         line.append(" group=").append(groupId).append(" operation=").append(operation);
+        line.append(isLeadershipLost ? " outcome=LEADERSHIP_LOST" : "");
         line.append(" writes=").append(writes);
         line.append(" totalMs=").append(TimeUnit.NANOSECONDS.toMillis(nowNs - arrivalNs));
         for (Stage stage : Stage.values()) {

@@ -219,7 +219,15 @@ public final class ProgressTimer implements Agent, ProposalListener {
         }
     }
 
-    /** Discards pending samples, whose entries may be overwritten. */
+    /** Ends the traces in a stage, whose entries may be overwritten. The longest stalls end in this way. */
+    private void abandon(Deque<CommitTrace> traces, Stage stage) {
+        for (CommitTrace trace : traces) {
+            trace.onLeadershipLost();
+            Objects.requireNonNull(stageLatencies.get(stage)).record(trace.endStage(stage, clock.nanoTime()));
+        }
+        traces.clear();
+    }
+
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void onLeadershipChange(GroupState state, boolean isLeader, long term, int leaderNodeId) {
         if (isLeader && !state.isLeader) {
@@ -231,11 +239,16 @@ public final class ProgressTimer implements Agent, ProposalListener {
         if (term != state.term) {
             termChanges++;
         }
+        if (state.isLeader || !isLeader) {
+            // Oldest first, because only one is logged.
+            abandon(state.applying, Stage.APPLY);
+            abandon(state.replicating, Stage.REPLICATION);
+            abandon(state.syncing, Stage.SYNC);
+            abandon(state.appending, Stage.APPEND);
+        }
         state.isLeader = isLeader;
         state.term = term;
         state.leaderNodeId = leaderNodeId;
-        List.of(state.appending, state.syncing, state.replicating, state.applying)
-                .forEach(Deque::clear);
         listener.onLeadershipChange(state.group.groupId(), term, leaderNodeId, isLeader);
     }
 

@@ -191,6 +191,19 @@ class ProgressTimerTest {
     }
 
     @Test
+    void stallThatEndsTheLeadershipIsAttributedToItsStage() {
+        becomeLeader(1);
+        propose(++group.written, 0);
+        group.durable = 1;
+        runCycle(0);
+        group.isLeader = false;
+        runCycle(900 * MS);
+
+        assertThat(log).singleElement().asString().contains("outcome=LEADERSHIP_LOST", "replicationMs=900 applyMs=0");
+        assertThat(Scrape.text(registry)).contains(sum("replication", 0.9), "grape_commit_seconds_count 0");
+    }
+
+    @Test
     void syncThatTheCommitDidNotWaitForEndsWithIt() {
         becomeLeader(1);
         propose(++group.written, 0);
