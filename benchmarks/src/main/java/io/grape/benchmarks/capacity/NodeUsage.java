@@ -8,15 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The memory use and paging of a node, read from {@code /proc}.
+ * The memory use of a node, read from {@code /proc}.
  *
- * @param vectorBytes resident part of the mapped full vectors
+ * @param valueBytes resident part of the mapped vectors and payloads
  * @param indexBytes resident part of the other mapped files of the stores: graphs, codes and row records
  * @param nativeBytes anonymous memory outside the heap, which includes the id map and the JVM's own structures
- * @param majorFaults page faults that waited for the disk
- * @param readBytes bytes read from the disk
  */
-record NodeUsage(long vectorBytes, long indexBytes, long nativeBytes, long majorFaults, long readBytes) {
+record NodeUsage(long valueBytes, long indexBytes, long nativeBytes) {
     private static final Pattern MAPPING = Pattern.compile("([0-9a-f]+)-[0-9a-f]+ .*");
     private static final Pattern HEAP_ADDRESS = Pattern.compile("0x([0-9a-f]+)");
 
@@ -27,7 +25,7 @@ record NodeUsage(long vectorBytes, long indexBytes, long nativeBytes, long major
                 .mapToLong(address -> Long.parseLong(address.group(1), 16))
                 .summaryStatistics();
 
-        long vectorKib = 0;
+        long valueKib = 0;
         long indexKib = 0;
         long nativeKib = 0;
         String mapping = "";
@@ -39,20 +37,15 @@ record NodeUsage(long vectorBytes, long indexBytes, long nativeBytes, long major
                 start = Long.parseUnsignedLong(header.group(1), 16);
             } else if (line.startsWith("Anonymous:") && (start < heap.getMin() || start >= heap.getMax())) {
                 nativeKib += number(line);
-            } else if (line.startsWith("Rss:") && isVectorFile(mapping)) {
-                vectorKib += number(line);
+            } else if (line.startsWith("Rss:") && mapping.matches(".*/collections/.*/(segment|payload)-[-0-9]+")) {
+                valueKib += number(line);
             } else if (line.startsWith("Rss:") && mapping.contains("/collections/")) {
                 indexKib += number(line);
             }
         }
-        long faults = ProcStat.of(pid).majorFaults();
-        long read = ProcStat.field(ProcStat.read(pid, "io"), "read_bytes");
-        return new NodeUsage(vectorKib << 10, indexKib << 10, nativeKib << 10, faults, read);
+        return new NodeUsage(valueKib << 10, indexKib << 10, nativeKib << 10);
     }
 
-    static boolean isVectorFile(String path) {
-        return path.matches(".*/collections/.*/segment-[^/]*");
-    }
 
     private static long number(String line) {
         return Long.parseLong(line.replaceAll("\\D", ""));

@@ -1,4 +1,4 @@
-/** Measures what a point costs on one node, and searches whose full vectors are not in memory. */
+/** Measures what a point costs on one node, and requests whose vectors and payloads are not in memory. */
 @NullMarked
 package io.grape.benchmarks.capacity;
 

@@ -118,8 +118,13 @@ public final class BenchCluster implements AutoCloseable {
 
     private void startNodes() throws IOException {
         cluster.startAll();
-        cluster.awaitGateways(TIMEOUT);
-        Await.until("readiness", TIMEOUT, () -> cluster.nodeIds().stream().allMatch(this::isReady));
+        awaitReady(TIMEOUT);
+    }
+
+    /** Waits until all nodes, which must have been started, are ready. */
+    public void awaitReady(Duration timeout) {
+        cluster.awaitGateways(timeout);
+        Await.until("readiness", timeout, () -> cluster.nodeIds().stream().allMatch(this::isReady));
     }
 
     /** Stops all nodes cleanly, starts them again and waits until they are ready. */

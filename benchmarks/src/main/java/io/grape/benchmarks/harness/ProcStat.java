@@ -36,6 +36,11 @@ public record ProcStat(double cpuSeconds, long residentBytes, long majorFaults) 
         return parse(read(pid, "stat"), read(pid, "status"));
     }
 
+    /** Reads the page faults and the CPU time of one thread, with the memory of its process. */
+    public static ProcStat ofThread(long pid, String task) {
+        return parse(read(pid, "task/" + task + "/stat"), read(pid, "status"));
+    }
+
     static ProcStat parse(String stat, String status) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         long ticks = Arrays.stream(fields, UTIME_FIELD, CSTIME_FIELD + 1)

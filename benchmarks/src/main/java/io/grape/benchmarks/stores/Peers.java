@@ -59,7 +59,7 @@ public final class Peers {
     @Nullable
     PostgresStore postgres(Path home, VectorSet set) throws IOException {
         Path program = findProgram("postgres", postgres);
-        return program == null ? null : PostgresStore.start(program, home, set);
+        return program == null ? null : PostgresStore.start(program, home, set.dimension(), set.isAngular());
     }
 
     /** Some servers refuse to run as root, in which case the directory and the command are given to {@code nobody}. */

@@ -1,5 +1,6 @@
 package io.grape.benchmarks.stores;
 
+import io.grape.benchmarks.stores.VectorStore.Api;
 import com.pgvector.PGvector;
 import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.vectors.data.VectorSet;
@@ -23,19 +24,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL with pgvector. By default, the HNSW index is created after the initial load, as pgvector recommends. */
-final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStore {
+public final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStore {
     private static final String UPSERT = "INSERT INTO points VALUES (?, ?, ?::jsonb) ON CONFLICT (id)"
             + " DO UPDATE SET embedding = EXCLUDED.embedding, payload = EXCLUDED.payload";
 
-    private final Subprocess server;
+    private final Path program;
     private final ConnectionPool<Connection> connections;
     private final boolean isAngular;
     private final Path data;
+    private Subprocess server;
     private String indexing = "built after the initial load";
 
-    private PostgresStore(Subprocess server, int port, boolean isAngular, Path data) {
+    private PostgresStore(Path program, int port, boolean isAngular, Path data) throws IOException {
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=grape&reWriteBatchedInserts=true";
-        this.server = server;
+        this.program = program;
+this.server = launch(program, data);
         this.data = data;
         this.isAngular = isAngular;
         this.connections = new ConnectionPool<>(() -> {
@@ -46,7 +49,7 @@ final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStor
     }
 
     /** Starts {@code postgres} in an empty directory. Returns null if the installation lacks pgvector. */
-    static @Nullable PostgresStore start(Path program, Path home, VectorSet set) throws IOException {
+    public static @Nullable PostgresStore start(Path program, Path home, int dimension, boolean isAngular) throws IOException {
         Path data = Files.createDirectory(home.resolve("data"));
         Subprocess.run(command(program.resolveSibling("initdb"), data, "-U", "grape", "-A", "trust", "--no-locale"));
         int port = FreePorts.find(1).getFirst();
@@ -58,9 +61,7 @@ final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStor
                 maintenance_work_mem = 2GB
                 max_wal_size = 8GB
                 """.formatted(port), StandardOpenOption.APPEND);
-        Subprocess server = Subprocess.start(List.of(command(program, data)), home.resolve("postgres.log"));
-        PostgresStore store =
-                new PostgresStore(server.awaitOutput("ready to accept connections"), port, set.isAngular(), data);
+PostgresStore store = new PostgresStore(program, port, isAngular, data);
         if (store.execute("SELECT name FROM pg_available_extensions WHERE name = 'vector'")
                 .isEmpty()) {
             store.close();
@@ -68,9 +69,18 @@ final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStor
         }
         store.execute("CREATE EXTENSION vector");
         store.connections.close(); // the driver has cached that the vector type is unknown
-        store.execute("CREATE TABLE points (id bigint PRIMARY KEY, embedding vector(" + set.dimension()
+        store.execute("CREATE TABLE points (id bigint PRIMARY KEY, embedding vector(" + dimension
                 + "), payload jsonb)");
         return store;
+    }
+
+    private static Subprocess launch(Path program, Path data) throws IOException {
+        return Subprocess.start(List.of(command(program, data)), data.resolveSibling("postgres.log")).awaitOutput("ready to accept connections");
+    }
+
+    /** Starts the server again after {@link #close}. */
+    public void reopen() throws IOException {
+        server = launch(program, data);
     }
 
     /** Creates the index before any point is written, and returns this store. */
@@ -92,7 +102,7 @@ final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStor
     }
 
     /** Runs a statement and returns its first value, or an empty string if it has none. */
-    private String execute(String sql) {
+    public String execute(String sql) {
         return connections.call(connection -> {
             try (Statement statement = connection.createStatement()) {
                 boolean hasRow =
@@ -172,17 +182,22 @@ final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStor
 
     @Override
     public int[] search(float[] query) {
-        return select("id, payload", query, row -> Points.checkedId(row.getLong(1), Payloads.parse(row.getString(2))));
+        return searchWhere("true", query);
+    }
+
+    /** Like {@link #search}, among the points that satisfy an SQL condition. */
+    public int[] searchWhere(String condition, float[] query) {
+        return select("id, payload", condition, query, row -> Points.checkedId(row.getLong(1), Payloads.parse(row.getString(2))));
     }
 
     @Override
     public int[] nearestIds(float[] query) {
-        return select("id", query, row -> row.getInt(1));
+        return select("id", "true", query, row -> row.getInt(1));
     }
 
-    private int[] select(String columns, float[] query, ConnectionPool.Call<ResultSet, Integer> idOf) {
+    private int[] select(String columns, String condition, float[] query, ConnectionPool.Call<ResultSet, Integer> idOf) {
         // The driver caches the prepared statement for each connection.
-        String sql = "SELECT " + columns + " FROM points ORDER BY embedding " + (isAngular ? "<=>" : "<->")
+        String sql = "SELECT " + columns + " FROM points WHERE " + condition + " ORDER BY embedding " + (isAngular ? "<=>" : "<->")
                 + " ? LIMIT " + Points.K;
         return connections.call(connection -> {
             try (PreparedStatement search = connection.prepareStatement(sql)) {
