@@ -33,13 +33,13 @@ public final class NativeMemory {
         }
     }
 
+    static final boolean IS_LINUX = System.getProperty("os.name", "").startsWith("Linux");
+
     private static final MethodHandle CALLOC = link("calloc", FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG));
     private static final MethodHandle FREE = link("free", FunctionDescriptor.ofVoid(JAVA_LONG));
     private static final @Nullable MethodHandle MADVISE =
-            System.getProperty("os.name", "").startsWith("Linux")
-                    ? link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT))
-                    : null;
-    private static final long PAGE_BYTES = MADVISE == null ? 1 : pageBytes();
+            IS_LINUX ? link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT)) : null;
+    static final long PAGE_BYTES = MADVISE == null ? 1 : pageBytes();
 
     /** The JVM generates a class for a method handle after 127 calls, which must not happen on a hot path. */
     private static final int WARM_UP_CALLS = 130;

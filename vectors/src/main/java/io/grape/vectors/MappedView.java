@@ -6,6 +6,7 @@ import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.model.RowSummary;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
@@ -213,6 +214,16 @@ final class MappedView implements StoreView {
     @HotPath
     public long version(int row) {
         return table.version(checked(row), sequence);
+    }
+
+    @Override
+    public RowSummary summarize(int row) {
+        return table.summarize(checked(row), sequence, columns);
+    }
+
+    @Override
+    public int blobChecksum(int row) {
+        return table.blobChecksum(checked(row), sequence);
     }
 
     @Override

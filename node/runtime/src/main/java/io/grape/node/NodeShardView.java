@@ -173,7 +173,9 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
         int groupId = table().groupOf(shard);
         for (GroupDigests digests : monitor.digests().get()) {
             ShardContents contents = digests.contents();
-            if (digests.groupId() == groupId && contents.index() > 0) {
+            if (digests.groupId() == groupId
+                    && contents.index() > 0
+                    && groups.members(groupId).size() > 1) {
                 return new Contents(contents.digest(shard).rows(), contents.bytes(shard), contents.index());
             }
         }

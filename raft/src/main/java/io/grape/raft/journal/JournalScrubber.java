@@ -2,13 +2,17 @@ package io.grape.raft.journal;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.NativeMemory;
+import io.grape.platform.TransientPages;
 import io.grape.platform.file.IoErrors;
 import io.grape.raft.journal.record.FrameReader;
+import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentTable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
@@ -67,15 +71,20 @@ public final class JournalScrubber {
             return report(sequence, segment.unreadableEnd() - 1);
         }
         try (Arena arena = Arena.ofConfined();
-                FileChannel file = FileChannel.open(segment.path())) {
-            ByteBuffer bytes = file.map(FileChannel.MapMode.READ_ONLY, 0, segment.length(), arena)
-                    .asByteBuffer();
+                FileChannel file = FileChannel.open(segment.path());
+                TransientPages pages = new TransientPages()) {
+            MemorySegment mapping = file.map(FileChannel.MapMode.READ_ONLY, 0, segment.length(), arena);
+            NativeMemory.advise(mapping.address(), mapping.byteSize(), NativeMemory.Advice.RANDOM);
+            pages.load(segment.path(), mapping, from, (long) to + RecordDescriptor.BATCH_HEADER_LENGTH);
+            ByteBuffer bytes = mapping.asByteBuffer();
             if (from == 0 && SegmentDescriptor.decode(bytes) == null) {
                 return report(sequence, 0);
             }
             FrameReader reader = new FrameReader(bytes, segment.length(), segment.salt());
             int offset = Math.max(from, SegmentDescriptor.HEADER_LENGTH);
             for (; offset < to; offset += reader.frameLength(offset)) {
+                // The last frame may extend beyond the range.
+                pages.load(segment.path(), mapping, to, (long) offset + reader.frameLength(offset));
                 if (!reader.isFrame(offset)) {
                     return report(sequence, offset);
                 }

@@ -5,6 +5,7 @@ import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.MaxSimScorer;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.model.RowSummary;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.RowCursor;
@@ -254,6 +255,20 @@ final class MemoryStore implements CollectionStore {
         @Override
         public long version(int row) {
             return stored(row).version();
+        }
+
+        @Override
+        public RowSummary summarize(int row) {
+            Row values = read(row, new Row());
+            int vectors = columns().stream()
+                    .mapToInt(column -> values.checksum(column.id()))
+                    .sum();
+            return new RowSummary(values.checksum(Row.PAYLOAD) + vectors, values.valueBytes());
+        }
+
+        @Override
+        public int blobChecksum(int row) {
+            return summarize(row).checksum();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.grape.vectors.query;
 
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.model.RowSummary;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.MemorySegment;
@@ -80,6 +81,12 @@ public interface StoreView extends AutoCloseable {
 
     /** Returns the version of a row. */
     long version(int row);
+
+    /** Describes the values of a row without reading them. */
+    RowSummary summarize(int row);
+
+    /** Returns a checksum of all values of a row except dense vectors, without reading them. Compaction may change it. */
+    int blobChecksum(int row);
 
     /** Returns whether a row has a value in a column. */
     boolean hasVector(int row, int columnId);

@@ -54,6 +54,10 @@ final class BlobLog {
         return words.countAcquire();
     }
 
+    MappedArray array() {
+        return words;
+    }
+
     long nextFileBytes() {
         return words.nextFileBytes();
     }

@@ -163,6 +163,10 @@ public final class DenseVectors {
         return (RowHash.ofVector(row, checksum) << Integer.SIZE & Long.MAX_VALUE) | Integer.toUnsignedLong(checksum);
     }
 
+    MappedArray array() {
+        return vectors;
+    }
+
     long nextFileBytes() {
         return checksums.nextFileBytes();
     }

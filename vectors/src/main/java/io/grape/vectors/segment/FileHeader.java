@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
  * Writes and validates the 64-byte header of the files of a {@link SegmentLayout}.
  *
  * <pre>
- * FileHeader v2, little-endian
+ * FileHeader v3, little-endian
  * offset  size  field          meaning
  *      0     8  magic          "GRAPESEG"
- *      8     4  formatVersion  2
+ *      8     4  formatVersion  3
  *     12     4  capacity       entries per array
  *     16     4  firstWidth     entry size of the first array
  *     20     4  secondWidth    entry size of the second array
@@ -27,7 +27,7 @@ import java.nio.charset.StandardCharsets;
 final class FileHeader {
     static final int BYTES = 64;
 
-    private static final int FORMAT_VERSION = 2;
+    private static final int FORMAT_VERSION = 3;
 
     private FileHeader() {}
 

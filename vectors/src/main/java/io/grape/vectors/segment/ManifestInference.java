@@ -62,7 +62,7 @@ public final class ManifestInference {
                     0,
                     0,
                     sizes,
-                    new StoreManifest.Counts(rowCount, deletions, revisionCount, 0, 0, 0),
+                    new StoreManifest.Counts(rowCount, deletions, revisionCount, 0, 0, 0, 0),
                     states);
         }
     }

@@ -1,6 +1,7 @@
 package io.grape.vectors.segment;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.TransientPages;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.ValueLayout;
@@ -144,6 +145,15 @@ final class MappedArray {
             files.file(layout.fileOf(entry))
                     .requireReadable(
                             offset, offset + Math.min(contiguousEntries(entry), countAcquire() - entry) * width);
+        }
+    }
+
+    /** Loads the entries {@code [from, to)} for one use. */
+    void load(long from, long to, TransientPages pages) {
+        for (long entry = from; entry < to; entry += contiguousEntries(entry)) {
+            MappedFile file = files.file(layout.fileOf(entry));
+            long offset = offsetInFile(entry);
+            pages.load(file.path(), file.memory(), offset, offset + (to - entry) * width);
         }
     }
 

@@ -16,6 +16,7 @@ import io.grape.platform.HotPath;
 import io.grape.platform.RowHash;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.model.RowSummary;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -64,6 +65,7 @@ public final class RowTable implements AutoCloseable {
     private long pointHash;
     private long livePayloadWords;
     private int idCount;
+    private volatile int staleChecksumRows;
     private volatile int publishedIds;
     private volatile int publishedRows;
     private volatile long publishedSize;
@@ -81,6 +83,7 @@ public final class RowTable implements AutoCloseable {
         this.pointHash = manifest.pointHash();
         this.livePayloadWords = manifest.counts().livePayloadWords();
         this.idCount = manifest.counts().ids();
+        this.staleChecksumRows = manifest.counts().staleChecksumRows();
     }
 
     /**
@@ -202,6 +205,40 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     public long version(int row, long sequence) {
         return field(recordAt(row, sequence), VERSION);
+    }
+
+    /** Returns the recorded sum of the checksums of a row's blobs in a snapshot. It may include dropped columns. */
+    @HotPath
+    public int blobChecksum(int row, long sequence) {
+        return (int) (field(recordAt(row, sequence), StoreFiles.BLOB_CHECKSUM) >>> Integer.SIZE);
+    }
+
+    /** Summarizes a row in a snapshot. Reads the headers of its blobs only if their recorded checksum may be stale. */
+    public RowSummary summarize(int row, long sequence, StoredColumn[] columns) {
+        long original = rows.verify(row);
+        long latest = recordAt(row, sequence);
+        boolean isStale = row < staleChecksumRows;
+        int checksum = isStale ? readChecksum(latest, row, Row.PAYLOAD) : blobChecksum(row, sequence);
+        long bytes = Math.max(StoreFiles.blobBytes(original), StoreFiles.blobBytes(latest));
+        for (StoredColumn column : columns) {
+            DenseVectors dense = column.dense();
+            if (dense == null) {
+                checksum += isStale ? readChecksum(original, row, column.id()) : 0;
+            } else if (dense.has(row)) {
+                checksum += checksum(row, dense);
+                bytes += column.column().vectorBytes();
+            }
+        }
+        return new RowSummary(checksum, bytes);
+    }
+
+    private int readChecksum(long record, int row, int columnId) {
+        try {
+            long blob = findBlob(record, columnId);
+            return blob == BlobLog.NONE ? 0 : blobs.checksum(blob);
+        } catch (VectorsException mismatch) {
+            throw damage.failure(row, mismatch);
+        }
     }
 
     /** Resets {@code target} to the id and version of a row in a snapshot. */
@@ -391,6 +428,7 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     public void append(Row row, int previousRow, long sequence) {
         long blobStart = blobs.end();
+        int blobChecksum = row.checksum(Row.PAYLOAD);
         appendPayload(row);
         for (StoredColumn column : files.columns()) {
             DenseVectors dense = column.dense();
@@ -398,6 +436,7 @@ public final class RowTable implements AutoCloseable {
                 dense.append(row);
             } else {
                 blobs.append(row, column.id());
+                blobChecksum += row.checksum(column.id());
             }
             if (row.has(column.id())) {
                 column.count(1, row.checksum(column.id()), dense == null ? BlobLog.wordsFor(row, column.id()) : 0);
@@ -405,7 +444,7 @@ public final class RowTable implements AutoCloseable {
         }
         rows.begin()
                 .set(SEQUENCE, sequence)
-                .set(PREVIOUS_ROW, previousRow)
+                .set(PREVIOUS_ROW, withBlobChecksum(previousRow, blobChecksum))
                 .set(VERSION, row.version())
                 .set(BLOB_START, blobStart)
                 .set(BLOB_END, blobs.end())
@@ -424,13 +463,14 @@ public final class RowTable implements AutoCloseable {
     public void revise(int row, Row source, long sequence) {
         revisions.array().allocate(Math.incrementExact(revisions.count()), false);
         blobs.allocate(BlobLog.wordsFor(source, Row.PAYLOAD));
-        subtractPayload(row);
+        int oldPayloadChecksum = subtractPayload(row);
+        int blobChecksum = blobChecksum(row, LATEST) - oldPayloadChecksum + source.checksum(Row.PAYLOAD);
         long blobStart = blobs.end();
         appendPayload(source);
         revisions
                 .begin()
                 .set(SEQUENCE, sequence)
-                .set(ROW, row)
+                .set(ROW, withBlobChecksum(row, blobChecksum))
                 .set(VERSION, source.version())
                 .set(BLOB_START, blobStart)
                 .set(BLOB_END, blobs.end())
@@ -479,7 +519,13 @@ public final class RowTable implements AutoCloseable {
     }
 
     @HotPath
-    private void subtractPayload(int row) {
+    private static long withBlobChecksum(int row, int blobChecksum) {
+        return (long) blobChecksum << Integer.SIZE | Integer.toUnsignedLong(row);
+    }
+
+    /** Removes a row's payload from the totals, and returns its checksum. */
+    @HotPath
+    private int subtractPayload(int row) {
         long original = rows.verify(row);
         long latest = latestRevision(row) < 0 ? original : recordAt(row, LATEST);
         try {
@@ -488,14 +534,20 @@ public final class RowTable implements AutoCloseable {
             livePayloadWords -= blob == BlobLog.NONE ? 0 : blobs.next(blob) - blob;
             pointHash -= RowHash.ofPoint(
                     field(original, ID_HIGH), field(original, ID_LOW), field(latest, VERSION), checksum);
+            return checksum;
         } catch (VectorsException mismatch) {
             damage.tolerate(row, mismatch);
+            staleChecksumRows = rows.count();
+            return 0;
         }
     }
 
     /** Adds and drops columns to match the list. */
     public void setColumns(List<Column> columns) {
         flush();
+        if (Arrays.stream(files.columns()).anyMatch(old -> old.dense() == null && !columns.contains(old.column()))) {
+            staleChecksumRows = rows.count();
+        }
         files.setColumns(columns);
     }
 
@@ -599,7 +651,13 @@ public final class RowTable implements AutoCloseable {
     /** Describes the current state, which must be published. Writer thread only. */
     public StoreManifest manifest(long position) {
         StoreManifest.Counts counts = new StoreManifest.Counts(
-                rows.count(), files.deletions().count(), revisions.count(), idCount, blobs.end(), livePayloadWords);
+                rows.count(),
+                files.deletions().count(),
+                revisions.count(),
+                idCount,
+                blobs.end(),
+                livePayloadWords,
+                staleChecksumRows);
         return new StoreManifest(
                 position,
                 publishedSequence,

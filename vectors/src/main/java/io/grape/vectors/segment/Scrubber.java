@@ -1,10 +1,19 @@
 package io.grape.vectors.segment;
 
+import io.grape.platform.TransientPages;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 
-/** Verifies all published data of a store in repeated passes. Used by one thread, which must hold a pin. */
+/**
+ * Verifies all published data of a store in repeated passes, without adding vectors or payloads to the page cache. Used by one
+ * thread, which must hold a pin.
+ */
 public final class Scrubber {
+    private static final int MAX_LOADED_BYTES = 1 << 20;
+
     private final RowTable table;
     private final StoreFiles files;
     private final MismatchHandler handler;
@@ -37,12 +46,8 @@ public final class Scrubber {
             remainingDeletions = files.deletions().count();
         }
         long bytes = 0;
-        for (; remainingRows > 0 && bytes < maxBytes; remainingRows--) {
-            bytes += verifyRow(remainingRows - 1);
-        }
-        for (; remainingRevisions > 0 && bytes < maxBytes; remainingRevisions--) {
-            long record = files.revisions().verify(remainingRevisions - 1);
-            bytes += StoreFiles.REVISION_BYTES + verifyBlobs(record, (int) RecordTable.field(record, StoreFiles.ROW));
+        while (hasValuesLeft() && bytes < maxBytes) {
+            bytes += verifyValues(Math.min(MAX_LOADED_BYTES, maxBytes - bytes));
         }
         for (; remainingDeletions > 0 && bytes < maxBytes; remainingDeletions--) {
             files.deletions().verify(remainingDeletions - 1);
@@ -53,22 +58,75 @@ public final class Scrubber {
         return bytes;
     }
 
-    private long verifyBlobs(long record, int row) {
-        files.verifyBlobs(record, row, scratch, handler);
-        long words = RecordTable.field(record, StoreFiles.BLOB_END) - RecordTable.field(record, StoreFiles.BLOB_START);
-        return words * Long.BYTES;
+    private boolean hasValuesLeft() {
+        return remainingRows > 0 || remainingRevisions > 0;
     }
 
-    private long verifyRow(int row) {
-        long bytes = StoreFiles.ROW_BYTES + verifyBlobs(files.rows().verify(row), row);
-        for (StoredColumn column : files.columns()) {
-            DenseVectors dense = column.dense();
-            if (dense != null) {
-                dense.readAhead(row, 1, -1);
-                files.verifyVector(dense, row, scratch, handler);
-                bytes += scratch.length(column.id());
+    private long verifyValues(long maxBytes) {
+        long bytes = 0;
+        try (TransientPages pages = new TransientPages()) {
+            while (hasValuesLeft() && bytes < maxBytes) {
+                bytes += remainingRows > 0
+                        ? verifyRows(maxBytes - bytes, pages)
+                        : verifyRevisions(maxBytes - bytes, pages);
             }
         }
         return bytes;
+    }
+
+    private long verifyRows(long maxBytes, TransientPages pages) {
+        List<DenseVectors> columns = Arrays.stream(files.columns())
+                .map(StoredColumn::dense)
+                .filter(Objects::nonNull)
+                .toList();
+        int rowBytes = StoreFiles.ROW_BYTES
+                + columns.stream().mapToInt(dense -> dense.array().width()).sum();
+        long bytes = 0;
+
+        int first = loadBlobs(files.rows(), remainingRows, rowBytes, maxBytes, pages);
+        for (DenseVectors dense : columns) {
+            dense.array().load(Math.max(0, first - dense.firstRow()), (long) remainingRows - dense.firstRow(), pages);
+        }
+        for (; remainingRows > first; remainingRows--) {
+            int row = remainingRows - 1;
+            bytes += rowBytes + verifyBlobs(files.rows().verify(row), row);
+            for (int i = 0; i < columns.size(); i++) {
+                files.verifyVector(columns.get(i), row, scratch, handler);
+            }
+        }
+        return bytes;
+    }
+
+    private long verifyRevisions(long maxBytes, TransientPages pages) {
+        long bytes = 0;
+
+        int first = loadBlobs(files.revisions(), remainingRevisions, StoreFiles.REVISION_BYTES, maxBytes, pages);
+        for (; remainingRevisions > first; remainingRevisions--) {
+            long record = files.revisions().verify(remainingRevisions - 1);
+            bytes += StoreFiles.REVISION_BYTES + verifyBlobs(record, (int) RecordTable.field(record, StoreFiles.ROW));
+        }
+        return bytes;
+    }
+
+    /** Loads the blobs of a batch of records before {@code end}, and returns the first. Blobs of other records end the batch. */
+    private int loadBlobs(RecordTable records, int end, int fixedBytes, long maxBytes, TransientPages pages) {
+        long blobEnd = records.get(end - 1, StoreFiles.BLOB_END);
+        long blobStart = blobEnd;
+        int first = end;
+        for (long bytes = 0; bytes < maxBytes && first > 0; first--) {
+            long record = records.verify(first - 1);
+            if (RecordTable.field(record, StoreFiles.BLOB_END) != blobStart) {
+                break;
+            }
+            blobStart = RecordTable.field(record, StoreFiles.BLOB_START);
+            bytes += fixedBytes + StoreFiles.blobBytes(record);
+        }
+        files.blobs().array().load(blobStart, blobEnd, pages);
+        return first;
+    }
+
+    private long verifyBlobs(long record, int row) {
+        files.verifyBlobs(record, row, scratch, handler);
+        return StoreFiles.blobBytes(record);
     }
 }

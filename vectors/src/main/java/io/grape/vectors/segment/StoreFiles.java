@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * lengths alone.
  *
  * <pre>
- * Records v2: little-endian 64-bit fields, followed by the check word of RecordTable
+ * Records v3: little-endian 64-bit fields, followed by the check word of RecordTable
  * field  row                       revision                       deletion
  *     0  sequence                  sequence                       sequence
  *     1  previous row of the id    row                            row
@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *     5  id, high half             previous revision of the row
  *     6  id, low half
  * </pre>
+ *
+ * <p>The upper half of field 1 of a row or revision is the sum of the checksums of the blobs that the point then has, so
+ * points can be compared without reading the blob log.
  *
  * <p>A revision replaces the version and payload of a row. Replacing a whole row appends a row and a deletion with
  * the same sequence number. Single writer; readers must hold a pin.
@@ -45,6 +48,7 @@ public final class StoreFiles implements AutoCloseable {
     /** Field of a row: the least significant half of the id. */
     public static final int ID_LOW = 6;
 
+    static final int BLOB_CHECKSUM = 1;
     static final int VERSION = 2;
     static final int BLOB_START = 3;
     static final int BLOB_END = 4;
@@ -195,6 +199,11 @@ public final class StoreFiles implements AutoCloseable {
                 RecordTable.field(record, ID_HIGH),
                 RecordTable.field(record, ID_LOW),
                 RecordTable.field(record, VERSION));
+    }
+
+    /** Returns the size of the blobs of a verified row or revision record. */
+    static long blobBytes(long record) {
+        return (RecordTable.field(record, BLOB_END) - RecordTable.field(record, BLOB_START)) * Long.BYTES;
     }
 
     /** Verifies the headers of all files. */

@@ -20,14 +20,15 @@ import java.util.zip.CRC32C;
  * Checkpoint metadata of a store, sufficient to roll every file back to the checkpoint.
  *
  * <pre>
- * Manifest v4, little-endian
+ * Manifest v5, little-endian
  * offset  size  field
  *      0     8  magic "GRAPEMAN"
- *      8     4  format version, 4
+ *      8     4  format version, 5
  *     12    32  position, sequence, oldestSequence, pointHash
  *     44    16  segmentRows (4), extentBytes (8), firstFileBytes (4)
  *     60    32  rows, deletions, revisions, ids (4 each), blobWords, livePayloadWords (8 each)
- *     92  31 c  per column: id (4), kind (1), dimension (4), metric code (1), datatype (1), firstRow (4),
+ *     92     4  staleChecksumRows
+ *     96  31 c  per column: id (4), kind (1), dimension (4), metric code (1), datatype (1), firstRow (4),
  *               hash (8), liveBlobWords (8)
  *      +     4  CRC32C of all preceding bytes
  * </pre>
@@ -86,8 +87,16 @@ public record StoreManifest(
      * @param ids number of distinct ids among all rows
      * @param blobWords length of the blob log, in 8-byte words
      * @param livePayloadWords the part of it that holds current payloads
+     * @param staleChecksumRows number of leading rows whose blob checksums may include dropped or damaged values
      */
-    public record Counts(int rows, int deletions, int revisions, int ids, long blobWords, long livePayloadWords) {}
+    public record Counts(
+            int rows,
+            int deletions,
+            int revisions,
+            int ids,
+            long blobWords,
+            long livePayloadWords,
+            int staleChecksumRows) {}
 
     /**
      * The state of a column.
@@ -99,9 +108,9 @@ public record StoreManifest(
      */
     public record ColumnState(Column column, int firstRow, long hash, long liveBlobWords) {}
 
-    static final int FORMAT_VERSION = 4;
+    static final int FORMAT_VERSION = 5;
     private static final int PREFIX_BYTES = 12;
-    private static final int FIXED_BYTES = 92;
+    private static final int FIXED_BYTES = 96;
     private static final int COLUMN_BYTES = 31;
     private static final long MAGIC = 0x4E414D4550415247L; // "GRAPEMAN"
     private static final String FILE_NAME = "manifest";
@@ -144,7 +153,7 @@ public record StoreManifest(
     public static StoreManifest empty(Sizes sizes, List<Column> columns, long oldestSequence) {
         List<ColumnState> states =
                 columns.stream().map(column -> new ColumnState(column, 0, 0, 0)).toList();
-        return new StoreManifest(0, 0, oldestSequence, 0, sizes, new Counts(0, 0, 0, 0, 0, 0), states);
+        return new StoreManifest(0, 0, oldestSequence, 0, sizes, new Counts(0, 0, 0, 0, 0, 0, 0), states);
     }
 
     /** Returns the manifest's bytes, checksum included. */
@@ -157,6 +166,7 @@ public record StoreManifest(
         bytes.putInt(sizes.segmentRows()).putLong(sizes.extentBytes()).putInt(sizes.firstFileBytes());
         bytes.putInt(counts.rows()).putInt(counts.deletions()).putInt(counts.revisions());
         bytes.putInt(counts.ids()).putLong(counts.blobWords()).putLong(counts.livePayloadWords());
+        bytes.putInt(counts.staleChecksumRows());
         for (ColumnState state : columns) {
             Column column = state.column();
             bytes.putInt(column.id()).put((byte) column.kind().ordinal()).putInt(column.dimension());
@@ -230,7 +240,13 @@ public record StoreManifest(
         long pointHash = bytes.getLong();
         Sizes sizes = new Sizes(bytes.getInt(), bytes.getLong(), bytes.getInt());
         Counts counts = new Counts(
-                bytes.getInt(), bytes.getInt(), bytes.getInt(), bytes.getInt(), bytes.getLong(), bytes.getLong());
+                bytes.getInt(),
+                bytes.getInt(),
+                bytes.getInt(),
+                bytes.getInt(),
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getInt());
         List<ColumnState> columns = new ArrayList<>();
         while (bytes.hasRemaining()) {
             Column column = new Column(

@@ -128,7 +128,7 @@ public final class StoreSalvage implements AutoCloseable {
         // A row that has a successor is deleted, even if the record of that is lost.
         for (int i = 0; i < manifest.counts().rows(); i++) {
             long[] record = rows.record(0, i);
-            if (record != null && record[StoreFiles.PREVIOUS_ROW] >= 0) {
+            if (record != null && (int) record[StoreFiles.PREVIOUS_ROW] >= 0) {
                 deleted.set((int) record[StoreFiles.PREVIOUS_ROW]);
             }
         }

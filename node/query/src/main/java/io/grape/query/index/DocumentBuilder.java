@@ -3,11 +3,11 @@ package io.grape.query.index;
 import io.grape.model.GeoPoint;
 import io.grape.model.TextAnalysis;
 import io.grape.model.schema.IndexType;
+import io.grape.platform.RowHash;
 import io.grape.query.filter.FieldValues;
 import io.grape.query.filter.PayloadReader;
 import io.grape.query.text.TextAnalyzer;
 import io.grape.vectors.model.Column;
-import io.grape.vectors.model.DamagedPointException;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
@@ -83,28 +83,10 @@ final class DocumentBuilder {
         this.layoutHash = StringHelper.murmurhash3_x64_128(new BytesRef(definition))[0];
     }
 
-    /** Returns a hash of the document format and the layout. */
-    long layoutHash() {
-        return layoutHash;
-    }
-
-    /** Returns a hash of everything that a row's document depends on: the format, the layout and the row. */
+    /** Returns a hash of everything that a row's document depends on: the format, the layout and the row. Reads no value. */
     long fingerprint(StoreView view, int row) {
-        view.read(row, Row.PAYLOAD, stored);
-        long hash = layoutHash + stored.digest();
-        for (int column : layout.sparseColumns()) {
-            hash = 31 * hash + view.read(row, column, stored).digest();
-        }
-        return hash;
-    }
-
-    /** Returns whether a row is intact and has the given {@link #fingerprint}. */
-    boolean hasFingerprint(StoreView view, int row, long expected) {
-        try {
-            return fingerprint(view, row) == expected;
-        } catch (DamagedPointException recordedByStore) {
-            return false;
-        }
+        return layoutHash
+                + RowHash.ofPoint(view.idHigh(row), view.idLow(row), view.version(row), view.blobChecksum(row));
     }
 
     /** Returns the document of a live row, which is valid until the next call. */

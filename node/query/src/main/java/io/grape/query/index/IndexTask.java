@@ -38,7 +38,6 @@ final class IndexTask implements Runnable {
 
     private final Path directory;
     private final PointStore store;
-    private final StoreState openedState;
     private final Consumer<VectorsException> onCorruption;
     private final ObjLongConsumer<Runnable> scheduler;
     private final NanoClock clock;
@@ -51,6 +50,7 @@ final class IndexTask implements Runnable {
     private volatile @Nullable IndexSnapshot previous;
 
     private volatile @Nullable IOException damage;
+    private volatile boolean hasRun;
     private volatile boolean searched;
     private volatile boolean closed;
 
@@ -71,7 +71,6 @@ final class IndexTask implements Runnable {
             NanoClock clock) {
         this.directory = directory;
         this.store = store;
-        this.openedState = StoreState.of(store);
         this.onCorruption = onCorruption;
         this.scheduler = scheduler;
         this.clock = clock;
@@ -148,6 +147,7 @@ final class IndexTask implements Runnable {
         } catch (IOException | RuntimeException | OutOfMemoryError ex) {
             delayNs = fail(ex);
         } finally {
+            hasRun = !layout.isEmpty();
             scheduled.set(false);
             if (!layout.isEmpty() || index != null) {
                 schedule(delayNs);
@@ -170,8 +170,8 @@ final class IndexTask implements Runnable {
         try (StoreView view = store.newView()) {
             view.begin();
             if (opening) {
-                index.recover(view, openedState, () -> closed);
-                LOG.debug("Payload index opened: directory={} rowsRead={}", directory, index.rowsRead());
+                index.recover(view, () -> closed);
+                LOG.debug("Payload index opened: directory={} pendingRows={}", directory, index.backlog());
             }
             searched = false;
             lastBatchNs = clock.nanoTime();
@@ -186,6 +186,10 @@ final class IndexTask implements Runnable {
     /** Returns the number of rows that indexing has read since the files were opened. */
     synchronized long rowsRead() {
         return index == null ? 0 : index.rowsRead();
+    }
+
+    boolean isOpening() {
+        return !hasRun && !layout.isEmpty();
     }
 
     boolean exists() {
@@ -206,11 +210,8 @@ final class IndexTask implements Runnable {
         closed = true;
         synchronized (this) {
             try {
-                // Without a snapshot, recovery may have been cancelled before it had checked every document.
-                if (save && index != null && published != null) {
-                    try (StoreView view = store.newView()) {
-                        index.commitAtShutdown(view.begin(), StoreState.of(store));
-                    }
+                if (save && index != null) {
+                    index.commit();
                 }
             } catch (IOException | RuntimeException ex) {
                 LOG.warn(

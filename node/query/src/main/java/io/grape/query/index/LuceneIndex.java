@@ -46,9 +46,6 @@ final class LuceneIndex implements Closeable {
     /** Bounds the rows that are left without a document, and that searches must read, when a batch runs out of time. */
     static final int MAX_ROWS_PER_REPLACEMENT = 1024;
 
-    /** The key of the {@link #shutdownMarker} in the user data of a commit. */
-    private static final String SHUTDOWN_KEY = "clean-shutdown";
-
     /** Would print Lucene's choice of SIMD code to standard error. The reference keeps the level from being lost. */
     private static final Logger SIMD_LOG = Logger.getLogger("org.apache.lucene.internal.vectorization");
 
@@ -97,12 +94,9 @@ final class LuceneIndex implements Closeable {
     /**
      * Keeps the documents that match their rows, and schedules all other rows for indexing. Comparing contents instead
      * of sequence numbers is correct whether the store is ahead of the index, was rolled back, or has another history.
-     * No row is read if the store was opened in the state that {@link #commitAtShutdown} recorded.
-     *
-     * @param opened the state in which the store was opened; the view may be later
+     * No payload is read.
      */
-    void recover(StoreView view, StoreState opened, BooleanSupplier cancelled) throws IOException {
-        boolean isClean = wasShutDownIn(opened);
+    void recover(StoreView view, BooleanSupplier cancelled) throws IOException {
         DocumentBuilder documents = new DocumentBuilder(layout);
         RoaringBitmap invalid = new RoaringBitmap();
         try (DirectoryReader reader = DirectoryReader.open(writer)) {
@@ -112,11 +106,8 @@ final class LuceneIndex implements Closeable {
                 while (fingerprints.nextDoc() != DocIdSetIterator.NO_MORE_DOCS && !cancelled.getAsBoolean()) {
                     int row = lookup.row(fingerprints.docID());
                     if (row != StoreView.NO_ROW) {
-                        boolean valid = isClean;
-                        if (!isClean && view.isLive(row)) {
-                            valid = documents.hasFingerprint(view, row, fingerprints.longValue());
-                            rowsRead++;
-                        }
+                        boolean valid =
+                                view.isLive(row) && documents.fingerprint(view, row) == fingerprints.longValue();
                         (valid ? indexed : invalid).add(row);
                     }
                 }
@@ -125,28 +116,10 @@ final class LuceneIndex implements Closeable {
         delete(invalid);
         pending.add(0L, view.rowCount());
         pending.andNot(indexed);
-        sequence = isClean ? opened.sequence() : view.sequence();
+        sequence = view.sequence();
     }
 
-    private boolean wasShutDownIn(StoreState state) throws IOException {
-        if (!DirectoryReader.indexExists(writer.getDirectory())) {
-            return false;
-        }
-        SegmentInfos commit = SegmentInfos.readLatestCommit(writer.getDirectory());
-        return shutdownMarker(commit.getGeneration(), state)
-                .equals(commit.getUserData().get(SHUTDOWN_KEY));
-    }
-
-    /**
-     * Returns the text that certifies the documents of one commit. It includes the commit's generation because Lucene
-     * copies user data to all later commits, including those of a release that does not know the marker.
-     */
-    private String shutdownMarker(long generation, StoreState state) {
-        return generation + " " + new DocumentBuilder(layout).layoutHash() + " " + state.sequence() + " "
-                + state.rowCount() + " " + state.stateHash();
-    }
-
-    /** Returns the number of rows that were read to check or build documents since the files were opened. */
+    /** Returns the number of rows that were read to build documents since the files were opened. */
     long rowsRead() {
         return rowsRead;
     }
@@ -242,22 +215,6 @@ final class LuceneIndex implements Closeable {
         if (writer.hasUncommittedChanges()) {
             writer.commit();
         }
-    }
-
-    /**
-     * Deletes the documents of changed rows and commits, recording that all others match the store. Requires a
-     * completed {@link #recover}.
-     *
-     * @param view the store in its final {@code state}
-     */
-    void commitAtShutdown(StoreView view, StoreState state) throws IOException {
-        update(view, 0, () -> true);
-        if (outdated.isEmpty() && (writer.hasUncommittedChanges() || !wasShutDownIn(state))) {
-            long generation = Math.max(0, SegmentInfos.getLastCommitGeneration(writer.getDirectory())) + 1;
-            writer.setLiveCommitData(
-                    Map.of(SHUTDOWN_KEY, shutdownMarker(generation, state)).entrySet());
-        }
-        commit();
     }
 
     /** Returns the names of the files of the last commit, which are immutable. */

@@ -36,7 +36,7 @@ public final class PayloadIndexer implements AutoCloseable {
     }
 
     /**
-     * Returns the index of a store, reading only its list of automatic indexes. Call it before the store is written.
+     * Returns the index of a store, reading only its list of automatic indexes.
      *
      * @param onCorruption called on the indexing thread if the store's rows are corrupt; indexing then stops
      */

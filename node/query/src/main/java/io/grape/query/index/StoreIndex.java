@@ -135,6 +135,11 @@ public final class StoreIndex {
                 automatic == null ? 0 : automatic.task().pendingRows());
     }
 
+    /** Returns whether the first attempt to open the indexes of the schema has yet to end. */
+    public boolean isOpening() {
+        return task != null && task.isOpening();
+    }
+
     /** Returns whether the indexes of the schema have files. */
     public boolean exists() {
         return task != null && task.exists();

@@ -73,6 +73,24 @@ class StoreIndexTest {
     }
 
     @Test
+    void recoveryAfterACrashTouchesNoPayload() throws IOException {
+        fixture.store.checkpoint(0);
+        commitIndexAndCrash();
+        try (var file = new RandomAccessFile(
+                fixture.store.directory().resolve("payload-0").toFile(), "rw")) {
+            file.seek(64);
+            file.write(new byte[10_000]);
+        }
+        fixture.open();
+        assertThat(fixture.index.isOpening()).isTrue();
+        fixture.task.run();
+        assertThat(fixture.index.isOpening()).isFalse();
+        assertThat(fixture.corruptions).isEmpty();
+        assertThat(fixture.task.rowsRead()).isZero();
+        assertThat(fixture.index.pendingRows()).isZero();
+    }
+
+    @Test
     void cleanRestartReadsNoPayload() {
         fixture.task.run();
         for (int restart = 0; restart < 2; restart++) {
@@ -100,7 +118,7 @@ class StoreIndexTest {
     }
 
     @Test
-    void crashBackToTheStateOfACleanShutdownChecksEveryDocument() {
+    void crashBackToTheStateOfACleanShutdownReadsOnlyTheRowThatWasRolledBack() {
         fixture.task.run();
         restartCleanly();
         fixture.store.setPayload(IndexFixture.row(1001, "{}"));
@@ -108,7 +126,7 @@ class StoreIndexTest {
         commitIndexAndCrash();
         fixture.open();
         fixture.task.run();
-        assertThat(fixture.task.rowsRead()).isEqualTo(POINTS + 1);
+        assertThat(fixture.task.rowsRead()).isOne();
         assertIndexed();
     }
 
@@ -170,7 +188,7 @@ class StoreIndexTest {
     @Test
     void toleratedDamageIsLeftOutOfTheIndexAndFailsFilters() throws IOException {
         fixture.store.checkpoint(0);
-        commitIndexAndCrash();
+        fixture.close();
         try (var file = new RandomAccessFile(
                 fixture.store.directory().resolve("payload-0").toFile(), "rw")) {
             file.seek(10_000);

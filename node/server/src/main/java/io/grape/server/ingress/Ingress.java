@@ -107,6 +107,7 @@ public record Ingress(
         var check = new ConsistencyCheckTask(
                 group.digests(),
                 group.status()::isLeader,
+                () -> groups.members(group.groupId()).size() > 1,
                 (command, length) -> proposals.offer(group.groupId(), command, length),
                 checkIntervalNs);
         boolean isMetadata = group.groupId() == HostedGroups.METADATA;

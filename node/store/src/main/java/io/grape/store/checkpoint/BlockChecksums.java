@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ public final class BlockChecksums {
 
     /** Allocates the buffer from an arena. Use this for short-lived instances, because nodes rarely collect garbage. */
     public BlockChecksums(Arena arena) {
-        this.memory = arena.allocate(StoreSection.BLOCK_BYTES);
+        this.memory = arena.allocate(StoreSection.BLOCK_BYTES, ImageReader.ALIGNMENT_BYTES);
         this.block = memory.asByteBuffer();
     }
 
@@ -83,38 +84,63 @@ public final class BlockChecksums {
     }
 
     /**
-     * Verifies every block against its recorded checksum.
+     * Verifies every block against its recorded checksum, bypassing the page cache.
      *
      * @param shouldContinue called after each block; may sleep, and returns false to stop
      * @return whether all blocks were verified
      * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
     public boolean verify(StoreSection section, Path collections, BooleanSupplier shouldContinue) {
-        return verify(section, collections, new DamageTracker(), shouldContinue);
+        return verify(section, collections, new DamageTracker(), null, _ -> shouldContinue.getAsBoolean());
     }
 
-    /** Like the other overload, but continues after a mismatch that the tracker tolerates. */
-    boolean verify(StoreSection section, Path collections, DamageTracker damage, BooleanSupplier shouldContinue) {
+    /**
+     * Like the other overload, but continues after a mismatch that the tracker tolerates.
+     *
+     * @param later if not null, only the blocks that differ in this later image of the store are verified
+     * @param shouldContinue receives the size of each block that was read
+     */
+    boolean verify(
+            StoreSection section,
+            Path collections,
+            DamageTracker damage,
+            @Nullable StoreImage later,
+            IntPredicate shouldContinue) {
         StoreImage image = section.image(collections);
         for (int file = 0; file < section.checksums().length; file++) {
+            long bytes = image.fileBytes(file);
+            if (later != null && !differs(image, later, file, 0, bytes)) {
+                continue;
+            }
             int[] expected = section.checksums()[file];
             try (ImageReader openFile = image.open(file)) {
                 for (int i = 0; i < expected.length; i++) {
-                    int actual = read(openFile, image.fileBytes(file), i);
+                    int length = length(bytes, i);
+                    if (image.isUnused(file, offset(i), length)
+                            || (later != null && !differs(image, later, file, offset(i), length))) {
+                        continue;
+                    }
+                    openFile.readUncached(offset(i), length, memory);
+                    int actual = checksum(length);
                     if (actual != expected[i] && !damage.toleratesBlock(section, collections, file, i)) {
                         throw CheckpointManifest.corruptionError(
                                 image.directory().resolve(image.fileName(file)),
-                                (long) i * StoreSection.BLOCK_BYTES,
+                                offset(i),
                                 "CRC32C 0x" + Integer.toHexString(expected[i]),
                                 "0x" + Integer.toHexString(actual));
                     }
-                    if (!shouldContinue.getAsBoolean()) {
+                    if (!shouldContinue.test(length)) {
                         return false;
                     }
                 }
             }
         }
         return true;
+    }
+
+    private static boolean differs(StoreImage image, StoreImage later, int file, long offset, long length) {
+        int laterFile = image.indexIn(later, file);
+        return laterFile != StoreImage.NEW_FILE && !later.isUnchangedSince(image, laterFile, offset, length);
     }
 
     /** Reads a block into {@link #bytes} and returns its checksum. */

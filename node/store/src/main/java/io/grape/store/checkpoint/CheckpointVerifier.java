@@ -7,15 +7,18 @@ import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.ImageReader;
 import io.grape.vectors.segment.StoreImage;
 import java.lang.foreign.Arena;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies every block of the checkpoint loaded at startup. Verification is normally throttled in the background, but
- * must finish before the next checkpoint, which would otherwise give corrupt data valid checksums.
+ * Verifies every block of the checkpoint loaded at startup, in the background. Later checkpoints keep the checksums of unchanged
+ * blocks, so they need to verify only the blocks that they give a new checksum.
  *
  * <p>Unless the {@link DamageTracker} tolerates it, a mismatch is recorded on disk for the next startup and thrown, which
  * quarantines the replica. Thread-safe.
@@ -23,30 +26,35 @@ import org.slf4j.LoggerFactory;
 public final class CheckpointVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointVerifier.class);
 
-    /** Pause per block. Verifying a block takes about 0.3 ms, so this uses a small share of one core. */
-    private static final long PAUSE_NS = 2_000_000;
-    /** Bounds the delay that {@link #findDamagedPoints} adds to the startup of an intact replica. */
-    private static final long MAX_STARTUP_BYTES = 64L << 20;
+    /** Bounds the delay that {@link #findDamagedPoints} adds to startup, and {@link #diagnose} to the apply thread. */
+    private static final long MAX_UNTHROTTLED_BYTES = 64L << 20;
 
     private final @Nullable CheckpointManifest manifest;
     private final CheckpointDirectory directory;
-    private volatile boolean done;
+
+    /** By directory name, the stores that are neither verified nor replaced. */
+    private final Map<String, StoreSection> unverified = new ConcurrentHashMap<>();
 
     /** @param manifest the recovered manifest, or null if there is nothing to verify */
     public CheckpointVerifier(@Nullable CheckpointManifest manifest, CheckpointDirectory directory) {
         this.manifest = manifest;
         this.directory = directory;
-        this.done = manifest == null;
+        if (manifest != null) {
+            manifest.stores().forEach(store -> unverified.put(store.directoryName(), store));
+        }
     }
 
     /**
-     * Verifies the checkpoint, pausing after each block.
+     * Verifies the checkpoint.
      *
-     * @param cancelled returns true to stop early
+     * @param shouldContinue receives the size of each block that was read; may sleep, and returns false to stop
      * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
-    public void verifyThrottled(BooleanSupplier cancelled) {
-        verify(cancelled, () -> LockSupport.parkNanos(PAUSE_NS));
+    public void verifyAll(IntPredicate shouldContinue) {
+        if (manifest != null
+                && manifest.stores().stream().allMatch(store -> verify(store.directoryName(), null, shouldContinue))) {
+            LOG.info("Checkpoint verified: group={} index={}", manifest.groupId(), manifest.index());
+        }
     }
 
     /**
@@ -59,7 +67,7 @@ public final class CheckpointVerifier {
         }
         try (Arena arena = Arena.ofConfined()) {
             BlockChecksums checksums = new BlockChecksums(arena);
-            long remainingBytes = MAX_STARTUP_BYTES;
+            long remainingBytes = MAX_UNTHROTTLED_BYTES;
             for (StoreSection section : manifest.stores()) {
                 remainingBytes -= findDamagedPoints(section, checksums, remainingBytes);
             }
@@ -91,34 +99,20 @@ public final class CheckpointVerifier {
         return bytes;
     }
 
-    /** Verifies at full speed, unless already verified. Fails like {@link #verifyThrottled}. */
-    void requireVerified() {
-        tryVerify(() -> false);
+    /** Stops verifying all stores but the given ones. Call before the files of the others are deleted. */
+    void retain(Set<String> directoryNames) {
+        unverified.keySet().retainAll(directoryNames);
     }
 
-    /**
-     * Like {@link #requireVerified}, but can be cancelled.
-     *
-     * @return whether verification completed
-     */
-    boolean tryVerify(BooleanSupplier cancelled) {
-        verify(cancelled, () -> {});
-        return done;
-    }
-
-    /** Locates and records corruption that the apply thread encountered, and returns its description. */
+    /** Records corruption that the apply thread encountered, and describes it by its block if that is found soon. */
     public FaultException diagnose(VectorsException cause) {
+        MutableLong readBytes = new MutableLong();
         try {
-            requireVerified();
+            verifyAll(bytes -> readBytes.addAndGet(bytes) < MAX_UNTHROTTLED_BYTES);
         } catch (FaultException corruption) {
             return corruption;
         }
         return recordCorruption(cause);
-    }
-
-    /** Cancels verification because a snapshot has replaced the recovered state. */
-    void supersede() {
-        done = true;
     }
 
     private FaultException recordCorruption(VectorsException cause) {
@@ -128,44 +122,37 @@ public final class CheckpointVerifier {
         return corruption;
     }
 
-    private void verify(BooleanSupplier cancelled, Runnable pause) {
-        CheckpointManifest recovered = manifest;
-        if (done || recovered == null) {
-            return;
+    /**
+     * Verifies one store, unless that is no longer needed. Fails like {@link #verifyAll}.
+     *
+     * @param later if not null, only the blocks that differ in this later image of the store are verified
+     * @return false if {@code shouldContinue} stopped it
+     */
+    boolean verify(String directoryName, @Nullable StoreImage later, IntPredicate shouldContinue) {
+        StoreSection section = unverified.get(directoryName);
+        if (section == null) {
+            return true;
         }
         try (Arena arena = Arena.ofConfined()) {
-            BlockChecksums checksums = new BlockChecksums(arena);
-            for (StoreSection section : recovered.stores()) {
-                if (!checksums.verify(
-                        section,
-                        directory.collections(),
-                        directory.damage(),
-                        () -> pauseAndContinue(cancelled, pause))) {
-                    return;
-                }
+            IntPredicate isWanted = bytes -> shouldContinue.test(bytes) && unverified.containsKey(directoryName);
+            if (!new BlockChecksums(arena)
+                    .verify(section, directory.collections(), directory.damage(), later, isWanted)) {
+                return !unverified.containsKey(directoryName);
             }
         } catch (FaultException corruption) {
-            if (done) {
-                return;
+            if (unverified.containsKey(directoryName)) {
+                directory.markCorrupt(corruption);
+                throw corruption;
             }
-            directory.markCorrupt(corruption);
-            throw corruption;
         } catch (VectorsException ex) {
-            if (done) {
-                // The checkpoint is already verified or superseded, so its files may have been deleted.
-                return;
+            // Otherwise the files may have been deleted.
+            if (unverified.containsKey(directoryName)) {
+                throw ex.reason() == Reason.CORRUPT_FILE ? recordCorruption(ex) : ex;
             }
-            if (ex.reason() != Reason.CORRUPT_FILE) {
-                throw ex;
-            }
-            throw recordCorruption(ex);
         }
-        done = true;
-        LOG.info("Checkpoint verified: group={} index={}", recovered.groupId(), recovered.index());
-    }
-
-    private boolean pauseAndContinue(BooleanSupplier cancelled, Runnable pause) {
-        pause.run();
-        return !done && !cancelled.getAsBoolean();
+        if (later == null) {
+            unverified.remove(directoryName);
+        }
+        return true;
     }
 }

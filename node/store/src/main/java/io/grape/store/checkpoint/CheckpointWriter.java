@@ -41,7 +41,7 @@ public final class CheckpointWriter {
     private final ClientPressure pressure;
 
     /**
-     * @param verifier verifies the recovered checkpoint before it is replaced
+     * @param verifier verifies recovered blocks before they get a new checksum
      * @param journalPosition total bytes written to the journal; called on the writing thread
      */
     public CheckpointWriter(
@@ -70,14 +70,8 @@ public final class CheckpointWriter {
     public @Nullable Checkpoint write(
             StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier cancelled, LongConsumer pause) {
         stepListener.reached(CheckpointStep.CAPTURED);
-        if (!verifier.tryVerify(cancelled)) {
-            LOG.info(
-                    "Checkpoint skipped at shutdown because the previous one is not verified yet: index={}",
-                    capture.index());
-            return null;
-        }
-        CheckpointThrottle throttle = new CheckpointThrottle(journalPosition, pressure, pause);
         Map<String, StoreSection> previousSections = sectionsByDirectory(newest);
+        CheckpointThrottle throttle = new CheckpointThrottle(journalPosition, pressure, pause);
         List<StoreImage> images = new ArrayList<>();
         for (StoreSection store : capture.stores()) {
             StoreImage image = store.image(directory.collections());
@@ -99,9 +93,16 @@ public final class CheckpointWriter {
             BlockChecksums checksums = new BlockChecksums(arena);
             for (int i = 0; i < images.size(); i++) {
                 StoreSection store = capture.stores().get(i);
-                StoreSection previous = directory.damage().takeStaleChecksums(store)
-                        ? null
-                        : previousSections.get(store.directoryName());
+                // After damage, every block gets a new checksum.
+                boolean isStale = directory.damage().takeStaleChecksums(store);
+                if (!verifier.verify(
+                        store.directoryName(), isStale ? null : images.get(i), _ -> !cancelled.getAsBoolean())) {
+                    LOG.info(
+                            "Checkpoint skipped at shutdown because the previous one is not verified yet: index={}",
+                            capture.index());
+                    return null;
+                }
+                StoreSection previous = isStale ? null : previousSections.get(store.directoryName());
                 sections.add(new StoreSection(
                         store.collectionId(),
                         store.installedAt(),
@@ -119,7 +120,9 @@ public final class CheckpointWriter {
         if (!directory.write(manifest)) {
             return null;
         }
-        return Checkpoint.of(manifest);
+        Checkpoint written = Checkpoint.of(manifest);
+        verifier.retain(sectionsByDirectory(written).keySet());
+        return written;
     }
 
     /**
@@ -141,7 +144,7 @@ public final class CheckpointWriter {
 
     /** Records that an installed snapshot is now the latest checkpoint. Thread-safe. */
     void onSnapshotInstalled() {
-        verifier.supersede();
+        verifier.retain(Set.of());
     }
 
     /** Makes the store directories created since the last checkpoint durable. */

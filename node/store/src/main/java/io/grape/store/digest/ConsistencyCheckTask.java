@@ -22,6 +22,7 @@ public final class ConsistencyCheckTask {
 
     private final GroupDigests digests;
     private final BooleanSupplier isLeader;
+    private final BooleanSupplier hasPeer;
     private final Proposer proposer;
     private final long intervalNs;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
@@ -44,12 +45,19 @@ public final class ConsistencyCheckTask {
     /**
      * @param digests the local replica's digests
      * @param isLeader whether this node is the group's leader
+     * @param hasPeer whether the group has another replica to compare with
      * @param proposer proposes to the group's log
      * @param intervalNs time between checks; the first starts after a tenth of the interval
      */
-    public ConsistencyCheckTask(GroupDigests digests, BooleanSupplier isLeader, Proposer proposer, long intervalNs) {
+    public ConsistencyCheckTask(
+            GroupDigests digests,
+            BooleanSupplier isLeader,
+            BooleanSupplier hasPeer,
+            Proposer proposer,
+            long intervalNs) {
         this.digests = digests;
         this.isLeader = isLeader;
+        this.hasPeer = hasPeer;
         this.proposer = proposer;
         this.intervalNs = intervalNs;
     }
@@ -70,6 +78,10 @@ public final class ConsistencyCheckTask {
     }
 
     private int propose(long nowNs, boolean isDue) {
+        if (isDue && !hasPeer.getAsBoolean()) {
+            lastMarkNs = nowNs;
+            return 0;
+        }
         if (isDue) {
             mark.wrapAndApplyHeader(buffer, 0, header).checkId(++checkId);
             if (proposer.offer(buffer, MessageHeaderEncoder.ENCODED_LENGTH + mark.encodedLength())) {

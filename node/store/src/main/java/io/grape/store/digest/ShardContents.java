@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param index log index of the digest mark
  * @param digests digest of each shard that the group owned
- * @param bytes size of each shard's vectors and payloads
+ * @param bytes approximate size of each shard's vectors and payloads
  */
 public record ShardContents(long index, Map<Integer, ContentDigest> digests, Map<Integer, Long> bytes) {
     /** The value before the first scan completes. */

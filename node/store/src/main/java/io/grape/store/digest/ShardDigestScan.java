@@ -5,8 +5,7 @@ import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.RowDigest;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
-import io.grape.vectors.PointReader;
-import io.grape.vectors.PointReader.IterationResult;
+import io.grape.vectors.model.RowSummary;
 import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -16,21 +15,23 @@ import java.util.function.IntPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Incrementally computes a digest per shard over a group's rows as of one log index.
+ * Incrementally computes a digest per shard over a group's rows as of one log index. It uses the checksums that
+ * were recorded when the values were written, and leaves it to the scrub to compare those with the values.
  *
  * <p>The apply thread constructs the scan, which pins a read snapshot, and hands it to a single background thread.
  */
 final class ShardDigestScan implements AutoCloseable {
     private final long index;
     private final int shardBits;
-    private final UnsafeBuffer rowDigest = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer rowDigest = new UnsafeBuffer(new byte[Integer.BYTES]);
     private final ArrayDeque<Cursor> remaining = new ArrayDeque<>();
     private final Map<Integer, RowDigest> digests = new HashMap<>();
     private final Map<Integer, Long> bytes = new HashMap<>();
 
+    private int nextRow;
     private boolean isInvalid;
 
-    private record Cursor(Collection collection, PointReader reader) {}
+    private record Cursor(Collection collection, StoreView view, long sequence) {}
 
     ShardDigestScan(long index, int shardBits, Catalog<Collection> catalog, IntPredicate owns) {
         this.index = index;
@@ -41,9 +42,9 @@ final class ShardDigestScan implements AutoCloseable {
             }
         }
         for (Collection collection : catalog.all()) {
-            PointReader reader = collection.store().newReader();
-            reader.rewindToSnapshot();
-            remaining.add(new Cursor(collection, reader));
+            StoreView view = collection.store().newView();
+            remaining.add(new Cursor(collection, view, view.begin().sequence()));
+            view.end();
         }
     }
 
@@ -59,20 +60,33 @@ final class ShardDigestScan implements AutoCloseable {
      *     snapshot was installed during the scan
      */
     boolean step(int maxRows) {
-        for (int i = 0; i < maxRows; i++) {
-            Cursor cursor = remaining.peek();
-            if (cursor == null) {
-                return true;
-            }
-            IterationResult visit = cursor.reader().next(maxRows);
-            if (visit == IterationResult.END) {
-                remaining.remove().reader().close();
+        for (int budget = maxRows; budget > 0 && !remaining.isEmpty(); budget--) {
+            Cursor cursor = remaining.element();
+            budget -= digestRows(cursor, budget);
+            if (budget > 0) {
+                remaining.remove().view().close();
+                nextRow = 0;
                 isInvalid |= hasLostColumn(cursor.collection());
-            } else if (visit == IterationResult.POINT) {
-                digestRow(cursor);
             }
         }
         return remaining.isEmpty();
+    }
+
+    /** Returns the number of rows visited, which is less than the limit only at the end of the store. */
+    private int digestRows(Cursor cursor, int limit) {
+        StoreView view = cursor.view().begin();
+        try {
+            view.rewindTo(cursor.sequence());
+            int count = Math.min(limit, view.rowCount() - nextRow);
+            for (int i = 0; i < count; i++, nextRow++) {
+                if (view.isLive(nextRow)) {
+                    digestRow(cursor.collection().id(), view, nextRow);
+                }
+            }
+            return count;
+        } finally {
+            view.end();
+        }
     }
 
     /**
@@ -89,20 +103,20 @@ final class ShardDigestScan implements AutoCloseable {
         }
     }
 
-    private void digestRow(Cursor cursor) {
-        PointReader row = cursor.reader();
-        long hash = ShardHash.hash(cursor.collection().id(), row.idHigh(), row.idLow());
+    private void digestRow(int collectionId, StoreView view, int row) {
+        long hash = ShardHash.hash(collectionId, view.idHigh(row), view.idLow(row));
         int shard = ShardHash.shardOf(hash, shardBits);
         RowDigest digest = digests.get(shard);
         if (digest == null) {
             // The row is hidden, and would be reported as a second copy of its shard.
             return;
         }
-        rowDigest.putLong(0, row.row().digest(), ByteOrder.LITTLE_ENDIAN);
-        digest.beginRow(cursor.collection().id(), row.idHigh(), row.idLow(), row.version())
-                .update(rowDigest, 0, Long.BYTES)
+        RowSummary values = view.summarize(row);
+        rowDigest.putInt(0, values.checksum(), ByteOrder.LITTLE_ENDIAN);
+        digest.beginRow(collectionId, view.idHigh(row), view.idLow(row), view.version(row))
+                .update(rowDigest, 0, Integer.BYTES)
                 .add();
-        bytes.merge(shard, (long) row.row().valueBytes(), Long::sum);
+        bytes.merge(shard, values.bytes(), Long::sum);
     }
 
     ShardContents contents() {
@@ -113,7 +127,7 @@ final class ShardDigestScan implements AutoCloseable {
 
     @Override
     public void close() {
-        remaining.forEach(cursor -> cursor.reader().close());
+        remaining.forEach(cursor -> cursor.view().close());
         remaining.clear();
     }
 }

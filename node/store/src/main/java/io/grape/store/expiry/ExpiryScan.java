@@ -106,6 +106,10 @@ public final class ExpiryScan {
 
     private void startPass(StoreView view, long nowMs) {
         misses = 0;
+        if (view.size() > Budget.MAX_POINTS && collection.store().payloadIndex().isOpening()) {
+            // The pass would read every payload.
+            return;
+        }
         boolean isUnchanged = view.sequence() == passSequence;
         if (isUnchanged && nowMs <= quietUntilMs) {
             return;

@@ -1,6 +1,7 @@
 package io.grape.store.replica;
 
 import io.grape.platform.CpuAffinity;
+import io.grape.platform.RateLimiter;
 import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.OnDemandPool;
 import io.grape.store.snapshot.SnapshotBlockCache;
@@ -10,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Threads and buffers that a node's groups share for checkpoints and snapshots. Sharing bounds resource use when many
@@ -21,6 +23,11 @@ public final class CheckpointResources implements AutoCloseable {
     /** Maximum number of concurrent checkpoint writes, and separately of verifications. */
     static final int CONCURRENCY = 4;
 
+    /** Rate at which all groups together verify their recovered checkpoints: an eighth of what a slow cloud disk reads. */
+    private static final long VERIFIED_BYTES_PER_SECOND = 16 << 20;
+
+    private final RateLimiter verificationRate =
+            new RateLimiter(VERIFIED_BYTES_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(250));
     private final SnapshotSendLimiter sendLimiter;
     private final ClientPressure pressure;
     private final Map<Integer, SnapshotBlockCache> blockCaches = new ConcurrentHashMap<>();
@@ -56,6 +63,11 @@ public final class CheckpointResources implements AutoCloseable {
 
     Executor writers() {
         return writers;
+    }
+
+    /** Returns how long a verifier must pause after reading the bytes. */
+    long verificationPauseNs(int bytes, long nowNs) {
+        return verificationRate.reserve(bytes, nowNs);
     }
 
     Executor verifiers() {

@@ -36,6 +36,7 @@ import io.grape.store.state.StateMachine;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.agrona.concurrent.Agent;
@@ -293,7 +294,10 @@ public final class GroupCheckpoints implements AutoCloseable {
         verificationLock.lock();
         try {
             if (!closed) {
-                verifier.verifyThrottled(() -> closed);
+                verifier.verifyAll(bytes -> {
+                    LockSupport.parkNanos(setup.shared().verificationPauseNs(bytes, System.nanoTime()));
+                    return !closed;
+                });
             }
         } catch (RuntimeException | Error ex) {
             if (!closed) {

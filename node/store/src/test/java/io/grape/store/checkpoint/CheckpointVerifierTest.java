@@ -9,6 +9,7 @@ import io.grape.store.replica.CheckpointReplica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,27 +42,27 @@ class CheckpointVerifierTest {
     @Test
     void filesDeletedByNewerCheckpointAreNotCorruption() throws IOException {
         CheckpointVerifier verifier = new CheckpointVerifier(checkpoint.manifest(), source);
-        assertThat(verifier.tryVerify(() -> true))
+        assertThat(verifier.verify("1", null, _ -> false))
                 .as("verification was cancelled")
                 .isFalse();
-        verifier.verifyThrottled(() -> {
+        verifier.verifyAll(_ -> {
             // Simulate a newer checkpoint that completes between two blocks and deletes the old files.
-            verifier.requireVerified();
+            verifier.retain(Set.of());
             try {
                 new PlatformCheckpointFiles().delete(source.collections());
                 Files.createDirectories(source.collections());
             } catch (IOException ex) {
                 throw new AssertionError(ex);
             }
-            return false;
+            return true;
         });
         assertThat(source.scan().corruption()).isNull();
-        assertThat(verifier.tryVerify(() -> true)).isTrue();
+        assertThat(verifier.verify("1", null, _ -> false)).isTrue();
         CheckpointVerifier superseded = new CheckpointVerifier(checkpoint.manifest(), source);
-        superseded.supersede();
-        superseded.requireVerified();
+        superseded.retain(Set.of());
+        superseded.verifyAll(_ -> true);
         CheckpointVerifier missing = new CheckpointVerifier(checkpoint.manifest(), source);
-        assertThatThrownBy(missing::requireVerified)
+        assertThatThrownBy(() -> missing.verifyAll(_ -> true))
                 .isInstanceOf(FaultException.class)
                 .hasMessageContaining("is missing");
         assertThat(source.scan().corruption()).isNotNull();

@@ -35,7 +35,7 @@ class ManifestFuzzScenario {
                 12,
                 5,
                 new StoreManifest.Sizes(128, 1 << 19),
-                new StoreManifest.Counts(200, 10, 3, 195, 70_000, 9),
+                new StoreManifest.Counts(200, 10, 3, 195, 70_000, 9, 0),
                 List.of(new StoreManifest.ColumnState(Column.dense(0, 3, Metric.DOT), 0, 7, 0)));
         int[][] checksums = {{1}, {2}, {3}, {4}, {5}, {6}, {7}};
         return new CheckpointManifest(

@@ -132,7 +132,7 @@ class GroupDigestsTest {
     }
 
     private ConsistencyCheckTask leaderTask(Replica replica) {
-        return new ConsistencyCheckTask(replica.digests, () -> true, this::append, INTERVAL_NS);
+        return new ConsistencyCheckTask(replica.digests, () -> true, () -> true, this::append, INTERVAL_NS);
     }
 
     @Test
@@ -320,10 +320,21 @@ class GroupDigestsTest {
     void followerProposesNothing() {
         start();
         int before = log.size();
-        ConsistencyCheckTask task =
-                new ConsistencyCheckTask(replicas.getFirst().digests, () -> false, this::append, INTERVAL_NS);
+        ConsistencyCheckTask task = new ConsistencyCheckTask(
+                replicas.getFirst().digests, () -> false, () -> true, this::append, INTERVAL_NS);
         task.doWork(0);
         assertThat(task.doWork(9 * INTERVAL_NS)).isZero();
         assertThat(log).hasSize(before);
+    }
+
+    @Test
+    void groupIsCheckedOnlyWhileItHasAPeer() {
+        var task = new ConsistencyCheckTask(
+                new GroupDigests(GROUP, 1), () -> true, () -> replicas.size() > 1, this::append, INTERVAL_NS);
+        task.doWork(0);
+        task.doWork(INTERVAL_NS);
+        assertThat(log).isEmpty();
+        start();
+        assertThat(task.doWork(2 * INTERVAL_NS)).isOne();
     }
 }

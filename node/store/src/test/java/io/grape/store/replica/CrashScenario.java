@@ -146,7 +146,7 @@ class CrashScenario {
         }
         CheckpointDirectory checkpointDirectory = new CheckpointDirectory(
                 manifest.getParent(), collections, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
-        new CheckpointVerifier(decoded, checkpointDirectory).verifyThrottled(() -> false);
+        new CheckpointVerifier(decoded, checkpointDirectory).verifyAll(_ -> true);
     }
 
     @Test
