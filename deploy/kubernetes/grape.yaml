@@ -86,6 +86,7 @@ spec:
             - { name: aeron, containerPort: 9410, protocol: UDP }
             - { name: http, containerPort: 6333, protocol: TCP }
             - { name: grpc, containerPort: 6334, protocol: TCP }
+          # Covers journal recovery. Loading the graphs delays only readiness.
           startupProbe:
             httpGet: { path: /startupz, port: http, scheme: HTTPS }
             timeoutSeconds: 5

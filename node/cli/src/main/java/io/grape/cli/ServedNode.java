@@ -80,7 +80,10 @@ public final class ServedNode implements Host, AutoCloseable {
                         () -> Optional.of(Gateway.start(settings, served)),
                         task -> Thread.ofPlatform().name("grape-gateway-start").start(task));
             }
-            GrapeNode node = GrapeNode.launch(config, bootstrapPolicy, environment);
+            GrapeNode node = GrapeNode.launch(config, bootstrapPolicy, environment.withLoadListener(() -> {
+                served.pages.markLoading();
+                environment.loadListener().run();
+            }));
             node.setWarmingUp(isCold);
             served.node = node;
             served.pages = node.statusPages();

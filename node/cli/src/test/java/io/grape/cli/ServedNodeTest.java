@@ -11,15 +11,18 @@ import io.grape.model.schema.Metric;
 import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.testing.Wait;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.TestPorts;
 import io.grape.server.security.KeyFile;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -105,6 +108,30 @@ class ServedNodeTest {
 
             client.createCollection("after", 2, Metric.DOT);
             assertThat(contentOf(collections.toURL())).contains("before", "after");
+        }
+    }
+
+    @Test
+    void loadingHoldsUpReadinessButNotTheStartupProbe() {
+        int port = TestPorts.free();
+        List<Integer> statuses = new ArrayList<>();
+        NodeEnvironment environment = NodeEnvironment.DEFAULT.withLoadListener(() -> {
+            Wait.until("the gateway", () -> status(port, "/livez") == 200);
+            statuses.addAll(List.of(status(port, "/startupz"), status(port, "/readyz")));
+        });
+        NodeConfig config = NodeConfigFile.single(directory, port, Map.of("GRAPE_HTTP_PORT", "" + port));
+        ServedNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment).close();
+        assertThat(statuses).containsExactly(200, 503);
+    }
+
+    private static int status(int port, String path) {
+        try {
+            return ((HttpURLConnection) URI.create("http://127.0.0.1:" + port + path)
+                            .toURL()
+                            .openConnection())
+                    .getResponseCode();
+        } catch (IOException notListening) {
+            return 0;
         }
     }
 }

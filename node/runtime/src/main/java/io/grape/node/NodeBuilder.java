@@ -193,6 +193,7 @@ final class NodeBuilder {
         resources.push(() -> syncForShutdown(journals));
         SessionRegistry registry = new SessionRegistry(telemetry.requests(), AuditLog.create(clock));
         FileReplicaStorage storage = register(replicaStorage(data, stores, registry, journals.all()));
+        environment.loadListener().run();
         LocalReplicas replicas = recoverReplicas(data, storage, registry, journals.all());
         NodeTransport transport = transportOpener.await();
         driverDirectory = transport.aeronDirectory();

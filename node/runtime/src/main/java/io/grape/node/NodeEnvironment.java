@@ -15,19 +15,26 @@ import org.agrona.concurrent.SystemNanoClock;
  * @param files the journal's file operations; used only if the node has peers
  * @param clock monotonic clock for consensus, sessions and checkpoints
  * @param featureVersion the highest feature version to support; a higher one imitates a later release
+ * @param loadListener runs when the journals are recovered, before the stores and graphs are loaded
  */
-public record NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock clock, int featureVersion) {
+public record NodeEnvironment(
+        LinkFaults linkFaults, FileOps files, NanoClock clock, int featureVersion, Runnable loadListener) {
     /** The real file system and clock, with no injected faults. */
     public static final NodeEnvironment DEFAULT =
             new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), SystemNanoClock.INSTANCE);
 
     /** Creates an environment that supports every feature version of this build. */
     public NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock clock) {
-        this(linkFaults, files, clock, FeatureVersion.LATEST);
+        this(linkFaults, files, clock, FeatureVersion.LATEST, () -> {});
     }
 
     /** Returns a copy that supports feature versions up to the given one. */
     public NodeEnvironment withFeatureVersion(int version) {
-        return new NodeEnvironment(linkFaults, files, clock, version);
+        return new NodeEnvironment(linkFaults, files, clock, version, loadListener);
+    }
+
+    /** Returns a copy with another {@link #loadListener}. */
+    public NodeEnvironment withLoadListener(Runnable listener) {
+        return new NodeEnvironment(linkFaults, files, clock, featureVersion, listener);
     }
 }

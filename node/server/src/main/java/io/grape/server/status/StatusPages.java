@@ -34,6 +34,7 @@ public final class StatusPages {
     private final NodeHealth health;
     private final Supplier<@Nullable ShardView> shards;
     private final MetricsPage metrics;
+    private volatile boolean isLoading;
 
     /**
      * A rendered page.
@@ -56,6 +57,11 @@ public final class StatusPages {
     /** Returns the pages of a node that has not finished starting. */
     public static StatusPages starting(int nodeId) {
         return new StatusPages(nodeId, new NodeHealth(() -> null), new PrometheusRegistry(), () -> null);
+    }
+
+    /** Lets the startup probe succeed while the node loads its stores and graphs, which takes longer the more data it has. */
+    public void markLoading() {
+        isLoading = true;
     }
 
     /** Returns the node's view of the shards, or null while it is starting. */
@@ -106,7 +112,7 @@ public final class StatusPages {
     }
 
     private int startup(JsonGenerator json) {
-        return writeProbe(json, health.hasStarted() ? List.of() : List.of("the node is starting"));
+        return writeProbe(json, isLoading || health.hasStarted() ? List.of() : List.of("the node is starting"));
     }
 
     private int writeProbe(JsonGenerator json, List<String> reasons) {
