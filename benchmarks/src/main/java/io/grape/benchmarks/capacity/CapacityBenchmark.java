@@ -1,44 +1,29 @@
 package io.grape.benchmarks.capacity;
 
-import org.jspecify.annotations.Nullable;
-import io.grape.testbed.process.Directories;
-import java.util.stream.LongStream;
-import io.grape.benchmarks.stores.PostgresStore;
-import picocli.CommandLine.ParameterException;
 import static io.grape.benchmarks.capacity.NodeLifeCycle.COLLECTION;
 import static io.grape.benchmarks.capacity.NodeLifeCycle.NODE;
+
 import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.BenchCollection;
 import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Load;
-import io.grape.benchmarks.harness.Outcome;
-import io.grape.benchmarks.harness.Points;
-import io.grape.benchmarks.harness.ProcStat;
-import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.vectors.data.LatentVectors;
+import io.grape.benchmarks.stores.PostgresStore;
 import io.grape.cli.OptionRules;
-import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionClient;
-import io.grape.client.collection.QueryResult;
 import io.grape.model.Point;
-import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
+import io.grape.testbed.process.Directories;
 import io.grape.testbed.process.Subprocess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Follows a collection of documents through its life on one node with default settings: the load, searches in memory
@@ -46,9 +31,13 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "capacity",
-        description = "Loads documents into one node, and measures searches from memory and disk, a crash and a large delete.",
+        description =
+                "Loads documents into one node, and measures searches from memory and disk, a crash and a large delete.",
         footerHeading = "%nExamples:%n",
-        footer = {"  grape bench capacity --postgres /usr/lib/postgresql/17/bin", "  grape bench capacity --rows 5000000 --minutes 100 --save loaded"})
+        footer = {
+            "  grape bench capacity --postgres /usr/lib/postgresql/17/bin",
+            "  grape bench capacity --rows 5000000 --minutes 100 --save loaded"
+        })
 public final class CapacityBenchmark extends ClusterBenchmark {
     private static final long PROGRESS_POINTS = 250_000;
 
@@ -70,13 +59,22 @@ public final class CapacityBenchmark extends ClusterBenchmark {
     @Option(names = "--min-free-gib", description = "Stop writing when only this much disk space would remain.")
     private long minFreeGib = 4;
 
-    @Option(names = "--save", paramLabel = "DIR", description = "Omit the delete, and move the node's data to this new directory.")
+    @Option(
+            names = "--save",
+            paramLabel = "DIR",
+            description = "Omit the delete, and move the node's data to this new directory.")
     private @Nullable Path saveTo;
 
-    @Option(names = "--from", paramLabel = "DIR", description = "Instead of loading, move in the data that --save left here.")
+    @Option(
+            names = "--from",
+            paramLabel = "DIR",
+            description = "Instead of loading, move in the data that --save left here.")
     private @Nullable Path savedIn;
 
-    @Option(names = "--postgres", paramLabel = "DIR", description = "Compare with pgvector, using postgres and initdb from here.")
+    @Option(
+            names = "--postgres",
+            paramLabel = "DIR",
+            description = "Compare with pgvector, using postgres and initdb from here.")
     private @Nullable Path postgres;
 
     private final CapacityReports reports = new CapacityReports(line -> progress("%s", line));
@@ -144,7 +142,7 @@ public final class CapacityBenchmark extends ClusterBenchmark {
                 return recall;
             }
             node.searchBeforeDelete();
-node.deleteQuarter();
+            node.deleteQuarter();
             if (hasRoomFor(data, DiskUsage.sizeOf(data) / 4 * 3)) {
                 node.searchDuringCompaction();
             } else {
@@ -155,7 +153,9 @@ node.deleteQuarter();
     }
 
     private void load(BenchCluster cluster, Path data) throws IOException {
-        CollectionClient collection = cluster.connect(config -> config.requestTimeout(BenchCluster.TIMEOUT).bulkLoad(isBulkLoad())).on(COLLECTION);
+        CollectionClient collection = cluster.connect(
+                        config -> config.requestTimeout(BenchCluster.TIMEOUT).bulkLoad(isBulkLoad()))
+                .on(COLLECTION);
         long startNs = System.nanoTime();
         Load batches = Load.closed(BenchCollection.BATCHES_IN_FLIGHT, number -> {
             List<Point> batch = documents.batch(number, rows);

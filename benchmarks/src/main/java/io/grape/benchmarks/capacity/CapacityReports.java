@@ -1,15 +1,11 @@
 package io.grape.benchmarks.capacity;
 
-import java.util.function.Consumer;
-import java.util.List;
-import io.grape.benchmarks.report.Report;
-import java.util.Locale;
 import io.grape.benchmarks.harness.ProcStat;
-import io.grape.testbed.process.Jcmd;
+import io.grape.benchmarks.report.Report;
 import java.io.IOException;
-import java.util.LongSummaryStatistics;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
 
 /** The tables of {@link CapacityBenchmark}. Not thread-safe. */
 record CapacityReports(Report events, Report space, Report searches, Consumer<String> progress) {
@@ -19,7 +15,11 @@ record CapacityReports(Report events, Report space, Report searches, Consumer<St
     }
 
     CapacityReports(Consumer<String> progress) {
-        this(new Report("Capacity: events"), new Report("Capacity: space"), new Report("Capacity: top 10 with payloads, one at a time"), progress);
+        this(
+                new Report("Capacity: events"),
+                new Report("Capacity: space"),
+                new Report("Capacity: top 10 with payloads, one at a time"),
+                progress);
     }
 
     /** Runs an event, and adds its duration and what the whole server used meanwhile. */

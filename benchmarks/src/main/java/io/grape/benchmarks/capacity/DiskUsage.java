@@ -1,17 +1,13 @@
 package io.grape.benchmarks.capacity;
 
-import java.io.File;
 import io.grape.benchmarks.harness.BenchCluster;
-import java.nio.file.Path;
-import io.grape.testbed.process.Subprocess;
-import java.util.stream.Stream;
-import java.io.UncheckedIOException;
 import io.grape.benchmarks.harness.ProcStat;
-import io.grape.testbed.process.Jcmd;
+import io.grape.testbed.process.Subprocess;
+import java.io.File;
 import java.io.IOException;
-import java.util.LongSummaryStatistics;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * What a server and its child processes have read from the disk, according to {@code /proc}.
@@ -27,7 +23,8 @@ record DiskUsage(long searchBytes, long searchFaults, long totalBytes) {
         long searchBytes = 0;
         long searchFaults = 0;
         long totalBytes = 0;
-        for (ProcessHandle process : Stream.concat(Stream.of(server), server.descendants()).toList()) {
+        for (ProcessHandle process :
+                Stream.concat(Stream.of(server), server.descendants()).toList()) {
             String[] tasks = new File("/proc/" + process.pid() + "/task").list();
             for (String task : tasks == null ? new String[0] : tasks) {
                 try {
@@ -35,7 +32,8 @@ record DiskUsage(long searchBytes, long searchFaults, long totalBytes) {
                         totalBytes += ProcStat.field(ProcStat.read(process.pid(), "io"), "read_bytes");
                     }
                     if (ProcStat.read(process.pid(), "task/" + task + "/comm").contains(searchThread)) {
-                        searchBytes += ProcStat.field(ProcStat.read(process.pid(), "task/" + task + "/io"), "read_bytes");
+                        searchBytes +=
+                                ProcStat.field(ProcStat.read(process.pid(), "task/" + task + "/io"), "read_bytes");
                         searchFaults += ProcStat.ofThread(process.pid(), task).majorFaults();
                     }
                 } catch (UncheckedIOException exited) {
@@ -55,6 +53,17 @@ record DiskUsage(long searchBytes, long searchFaults, long totalBytes) {
     /** Syncs the files of a directory and drops their unmapped pages from the page cache. */
     static void evict(Path directory) throws IOException {
         Subprocess.run(BenchCluster.TIMEOUT, "sync", "--file-system", directory.toString());
-        Subprocess.run(BenchCluster.TIMEOUT, "find", directory.toString(), "-type", "f", "-exec", "dd", "if={}", "iflag=nocache", "count=0", ";");
+        Subprocess.run(
+                BenchCluster.TIMEOUT,
+                "find",
+                directory.toString(),
+                "-type",
+                "f",
+                "-exec",
+                "dd",
+                "if={}",
+                "iflag=nocache",
+                "count=0",
+                ";");
     }
 }

@@ -1,19 +1,13 @@
 package io.grape.benchmarks.capacity;
 
-import io.grape.model.filter.Filter;
-import io.grape.benchmarks.vectors.data.LatentVectors;
 import io.grape.benchmarks.harness.BenchCollection;
-import java.util.stream.LongStream;
-import java.util.List;
-import io.grape.model.Point;
 import io.grape.benchmarks.harness.Points;
+import io.grape.benchmarks.vectors.data.LatentVectors;
+import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import java.util.List;
 import java.util.SplittableRandom;
-import io.grape.benchmarks.harness.ProcStat;
-import io.grape.testbed.process.Jcmd;
-import java.io.IOException;
-import java.util.LongSummaryStatistics;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** Generates points like those of a retrieval application. A point depends only on its id. Thread-safe. */
 final class Documents {
@@ -102,7 +96,9 @@ final class Documents {
         SplittableRandom random = new SplittableRandom(id);
         StringBuilder text = new StringBuilder();
         while (text.length() < TEXT_CHARS) {
-            text.append("word").append((int) Math.pow(VOCABULARY, random.nextDouble())).append(' ');
+            text.append("word")
+                    .append((int) Math.pow(VOCABULARY, random.nextDouble()))
+                    .append(' ');
         }
         return text.toString();
     }

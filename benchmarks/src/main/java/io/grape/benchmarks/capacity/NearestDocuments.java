@@ -1,24 +1,18 @@
 package io.grape.benchmarks.capacity;
 
-import java.util.Objects;
-import java.util.Arrays;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.Comparator;
-import java.util.PriorityQueue;
-import java.util.List;
-import io.grape.model.Vector;
-import io.grape.model.Point;
-import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.capacity.Documents.Subset;
-import io.grape.benchmarks.harness.ProcStat;
-import io.grape.testbed.process.Jcmd;
-import java.io.IOException;
-import java.util.LongSummaryStatistics;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.grape.benchmarks.harness.Points;
+import io.grape.model.Point;
+import io.grape.model.Vector;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Tracks the exact results of some queries while the points stream past. Exact searches on the server would read all
@@ -45,9 +39,11 @@ final class NearestDocuments {
             }
         }
         for (Subset subset : Subset.values()) {
-            best.put(subset, Stream.generate(() -> new PriorityQueue<>(Comparator.comparingDouble(Match::score)))
-                    .limit(queries)
-                    .toList());
+            best.put(
+                    subset,
+                    Stream.generate(() -> new PriorityQueue<>(Comparator.comparingDouble(Match::score)))
+                            .limit(queries)
+                            .toList());
         }
     }
 

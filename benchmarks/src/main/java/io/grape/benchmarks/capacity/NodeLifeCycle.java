@@ -1,46 +1,25 @@
 package io.grape.benchmarks.capacity;
 
-import io.grape.client.collection.CollectionInfo;
-import io.grape.model.query.ScrollRequest;
-import java.util.function.BooleanSupplier;
-import java.util.SplittableRandom;
-import io.grape.model.PayloadPath;
-import io.grape.model.schema.IndexType;
-import io.grape.model.update.Selector;
-import io.grape.benchmarks.harness.BackgroundTask;
 import io.grape.benchmarks.capacity.Documents.Subset;
+import io.grape.benchmarks.harness.BackgroundTask;
 import io.grape.benchmarks.harness.BenchCluster;
-import io.grape.benchmarks.harness.BenchCollection;
-import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Outcome;
 import io.grape.benchmarks.harness.Points;
-import io.grape.benchmarks.harness.ProcStat;
-import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.vectors.data.LatentVectors;
-import io.grape.cli.OptionRules;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionClient;
-import io.grape.client.collection.QueryResult;
+import io.grape.client.collection.CollectionInfo;
+import io.grape.model.PayloadPath;
 import io.grape.model.Point;
-import io.grape.model.query.QueryRequest;
-import io.grape.model.schema.Metric;
-import io.grape.testbed.process.Subprocess;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.schema.IndexType;
+import io.grape.model.update.Selector;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * Takes a loaded node through the events that are expensive for a large collection. Mapped pages cannot be evicted
@@ -63,13 +42,19 @@ final class NodeLifeCycle {
     private final SearchMeter meter;
     private CollectionClient collection;
 
-    NodeLifeCycle(BenchCluster cluster, Documents documents, long points, NearestDocuments nearest, CapacityReports reports) {
+    NodeLifeCycle(
+            BenchCluster cluster, Documents documents, long points, NearestDocuments nearest, CapacityReports reports) {
         this.cluster = cluster;
         this.data = cluster.processes().dataDirectory(NODE);
         this.documents = documents;
         this.points = points;
         this.reports = reports;
-        this.meter = new SearchMeter(documents, nearest, reports.searches(), () -> cluster.processes().pid(NODE), "query");
+        this.meter = new SearchMeter(
+                documents,
+                nearest,
+                reports.searches(),
+                () -> cluster.processes().pid(NODE),
+                "query");
         this.collection = connect(cluster);
     }
 
@@ -84,7 +69,11 @@ final class NodeLifeCycle {
         meter.measure("after the load", this::search, Subset.ALL);
         meter.measure("cached", this::search, Subset.ALL);
         for (int ef : EFS) {
-            meter.measureCached("cached, ef " + ef, (query, _) -> Points.checkedIds(collection.query(Points.nearest(query).ef(ef))), Subset.ALL);
+            meter.measureCached(
+                    "cached, ef " + ef,
+                    (query, _) -> Points.checkedIds(
+                            collection.query(Points.nearest(query).ef(ef))),
+                    Subset.ALL);
         }
         if (!collection.info().schema().indexes().containsKey(PayloadPath.parse(Subset.OWNER.field))) {
             reports.time("first search by an unindexed field", pid(), () -> search(documents.query(0), Subset.OWNER));
@@ -108,7 +97,10 @@ final class NodeLifeCycle {
         startEvicted("start after a kill");
         reports.time("first write", pid(), () -> collection.upsert(documents.point(0)));
         meter.measure("first after a kill", this::search, Subset.ALL);
-        reports.time("first scroll", pid(), () -> collection.scroll(ScrollRequest.all().limit(Points.K)));
+        reports.time(
+                "first scroll",
+                pid(),
+                () -> collection.scroll(ScrollRequest.all().limit(Points.K)));
         reports.time("first filtered search", pid(), () -> search(documents.query(0), Subset.OWNER));
         reports.time("indexes catch up", pid(), this::awaitIndexes);
     }
@@ -123,7 +115,10 @@ final class NodeLifeCycle {
         meter.measure("evicted, 0.5 % match", this::search, Subset.OWNER);
         meter.measure("evicted, 10 % match", this::search, Subset.TOPIC);
         collection.upsert(documents.point(0)); // Waits for the id map.
-        List<Point> scattered = new SplittableRandom(1).longs(OVERWRITES, 0, points).mapToObj(documents::point).toList();
+        List<Point> scattered = new SplittableRandom(1)
+                .longs(OVERWRITES, 0, points)
+                .mapToObj(documents::point)
+                .toList();
         reports.time("overwrite " + OVERWRITES + " evicted points", pid(), () -> collection.upsert(scattered));
 
         reports.addSpace("heap after GC", Math.round(cluster.collectGarbage(NODE)), points);
@@ -142,10 +137,15 @@ final class NodeLifeCycle {
 
     /** Deletes a quarter of the points by an unindexed field while another client writes. */
     void deleteQuarter() throws IOException {
-        CollectionClient other = cluster.connect(config -> config.requestTimeout(BenchCluster.TIMEOUT)).on(COLLECTION);
+        CollectionClient other = cluster.connect(config -> config.requestTimeout(BenchCluster.TIMEOUT))
+                .on(COLLECTION);
         List<Point> survivor = List.of(documents.point(1));
-        try (BackgroundTask<Outcome> writes = Load.open(WRITES_PER_SECOND, _ -> other.upsertAsync(survivor)).start()) {
-            reports.time("delete a quarter by filter", pid(), () -> collection.delete(Selector.where(Subset.SOURCE.filter())));
+        try (BackgroundTask<Outcome> writes =
+                Load.open(WRITES_PER_SECOND, _ -> other.upsertAsync(survivor)).start()) {
+            reports.time(
+                    "delete a quarter by filter",
+                    pid(),
+                    () -> collection.delete(Selector.where(Subset.SOURCE.filter())));
             double longestMs = writes.finish().requireSuccess().percentileMs(100);
             reports.events().row("longest other write meanwhile").lower("seconds", 2, longestMs / 1e3);
         }
@@ -153,9 +153,15 @@ final class NodeLifeCycle {
 
     /** Searches until the node has compacted the collection by itself. */
     void searchDuringCompaction() throws IOException {
-        Await.until("the compaction to start", TIMEOUT, () -> !cluster.logged(NODE, "Compaction started").isEmpty());
+        Await.until(
+                "the compaction to start",
+                TIMEOUT,
+                () -> !cluster.logged(NODE, "Compaction started").isEmpty());
         try (BackgroundTask<Long> compaction = BackgroundTask.call("compaction", this::awaitCompaction)) {
-            reports.time("compaction, with searches", pid(), () -> meter.measureUntil("during compaction", this::search, Subset.REMAINING, compaction::isDone));
+            reports.time(
+                    "compaction, with searches",
+                    pid(),
+                    () -> meter.measureUntil("during compaction", this::search, Subset.REMAINING, compaction::isDone));
             reports.addSpace("disk, peak during compaction", compaction.finish(), points);
         }
         awaitIndexes();
@@ -166,7 +172,8 @@ final class NodeLifeCycle {
     private long awaitCompaction(BooleanSupplier isStopped) throws IOException {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         long peakBytes = 0;
-        while (!isStopped.getAsBoolean() && cluster.logged(NODE, "Compaction finished").isEmpty()) {
+        while (!isStopped.getAsBoolean()
+                && cluster.logged(NODE, "Compaction finished").isEmpty()) {
             if (System.nanoTime() - deadlineNs > 0) {
                 throw new IOException("no compaction within " + TIMEOUT.toMinutes() + " minutes; see the node's log");
             }
@@ -180,7 +187,7 @@ final class NodeLifeCycle {
         Await.until("the indexes", TIMEOUT, () -> {
             BenchCluster.pause(0.25);
             CollectionInfo info = collection.describe();
-return info.unindexedVectors() + info.unindexedPayloads() == 0;
+            return info.unindexedVectors() + info.unindexedPayloads() == 0;
         });
     }
 

@@ -46,7 +46,6 @@ record NodeUsage(long valueBytes, long indexBytes, long nativeBytes) {
         return new NodeUsage(valueKib << 10, indexKib << 10, nativeKib << 10);
     }
 
-
     private static long number(String line) {
         return Long.parseLong(line.replaceAll("\\D", ""));
     }

@@ -1,17 +1,12 @@
 package io.grape.benchmarks.capacity;
 
+import io.grape.benchmarks.capacity.Documents.Subset;
 import io.grape.benchmarks.harness.BenchCollection;
-import java.nio.file.Path;
-import java.util.List;
 import io.grape.benchmarks.stores.EfTuning;
 import io.grape.benchmarks.stores.PostgresStore;
-import io.grape.benchmarks.capacity.Documents.Subset;
-import io.grape.benchmarks.harness.ProcStat;
-import io.grape.testbed.process.Jcmd;
 import java.io.IOException;
-import java.util.LongSummaryStatistics;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.nio.file.Path;
+import java.util.List;
 
 /** Takes PostgreSQL with pgvector through the load, the searches and the delete of {@link NodeLifeCycle}. Not thread-safe. */
 final class PostgresLifeCycle {
@@ -23,12 +18,14 @@ final class PostgresLifeCycle {
     private final CapacityReports reports;
     private final SearchMeter meter;
 
-    PostgresLifeCycle(PostgresStore store, Documents documents, long points, NearestDocuments nearest, CapacityReports reports) {
+    PostgresLifeCycle(
+            PostgresStore store, Documents documents, long points, NearestDocuments nearest, CapacityReports reports) {
         this.store = store;
         this.documents = documents;
         this.points = points;
         this.reports = reports;
-        this.meter = new SearchMeter(documents, nearest, reports.searches(), () -> store.pids().getFirst(), "postgres");
+        this.meter = new SearchMeter(
+                documents, nearest, reports.searches(), () -> store.pids().getFirst(), "postgres");
     }
 
     /** Measures with the smallest candidate list that reaches a recall without a filter. */
@@ -46,7 +43,10 @@ final class PostgresLifeCycle {
             }
             store.execute("ANALYZE points");
         });
-        reports.addSpace(NAME + "disk, table and indexes", Long.parseLong(store.execute("SELECT pg_total_relation_size('points')")), points);
+        reports.addSpace(
+                NAME + "disk, table and indexes",
+                Long.parseLong(store.execute("SELECT pg_total_relation_size('points')")),
+                points);
         reports.addSpace(NAME + "indexes", Long.parseLong(store.execute("SELECT pg_indexes_size('points')")), points);
 
         // Otherwise a filtered search returns only the matches that are in its first candidate list.
@@ -66,7 +66,10 @@ final class PostgresLifeCycle {
         DiskUsage.evict(data);
         store.reopen();
         meter.measure(NAME + "first after a restart", this::search, Subset.ALL);
-        reports.time(NAME + "delete a quarter by filter", pid(), () -> store.execute("DELETE FROM points WHERE " + condition(Subset.SOURCE)));
+        reports.time(
+                NAME + "delete a quarter by filter",
+                pid(),
+                () -> store.execute("DELETE FROM points WHERE " + condition(Subset.SOURCE)));
     }
 
     private int[] search(float[] query, Subset subset) {

@@ -1,20 +1,15 @@
 package io.grape.benchmarks.capacity;
 
-import java.util.function.BooleanSupplier;
+import io.grape.benchmarks.capacity.Documents.Subset;
+import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Outcome;
-import java.util.stream.IntStream;
+import io.grape.benchmarks.harness.ProcStat;
+import io.grape.benchmarks.report.Report;
 import java.util.ArrayList;
 import java.util.List;
-import io.grape.benchmarks.report.Report;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import io.grape.benchmarks.harness.Load;
-import io.grape.benchmarks.capacity.Documents.Subset;
-import io.grape.benchmarks.harness.ProcStat;
-import io.grape.testbed.process.Jcmd;
-import java.io.IOException;
-import java.util.LongSummaryStatistics;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Measures searches of one server, one at a time, and adds a row for each state of the server. Not thread-safe. */
 final class SearchMeter {
@@ -67,10 +62,12 @@ final class SearchMeter {
 
     /** Runs every query, and repeats them until a condition holds. */
     void measureUntil(String state, Search search, Subset subset, BooleanSupplier isDone) {
-        List<float[]> queries = IntStream.range(0, nearest.queries()).mapToObj(documents::query).toList();
+        List<float[]> queries =
+                IntStream.range(0, nearest.queries()).mapToObj(documents::query).toList();
         List<int[]> results = new ArrayList<>();
         DiskUsage before = DiskUsage.of(pid.getAsLong(), searchThread);
-        Outcome outcome = Load.serial(number -> results.add(search.run(queries.get((int) (number % queries.size())), subset)))
+        Outcome outcome = Load.serial(number ->
+                        results.add(search.run(queries.get((int) (number % queries.size())), subset)))
                 .runUntil(() -> results.size() >= queries.size() && isDone.getAsBoolean())
                 .requireSuccess();
         DiskUsage after = DiskUsage.of(pid.getAsLong(), searchThread);

@@ -1,9 +1,8 @@
 package io.grape.benchmarks.stores;
 
-import io.grape.benchmarks.stores.VectorStore.Api;
 import com.pgvector.PGvector;
 import io.grape.benchmarks.harness.Points;
-import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.benchmarks.stores.VectorStore.Api;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.testbed.process.Subprocess;
@@ -38,7 +37,7 @@ public final class PostgresStore implements VectorStore, VectorStore.Api, Stream
     private PostgresStore(Path program, int port, boolean isAngular, Path data) throws IOException {
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=grape&reWriteBatchedInserts=true";
         this.program = program;
-this.server = launch(program, data);
+        this.server = launch(program, data);
         this.data = data;
         this.isAngular = isAngular;
         this.connections = new ConnectionPool<>(() -> {
@@ -49,7 +48,8 @@ this.server = launch(program, data);
     }
 
     /** Starts {@code postgres} in an empty directory. Returns null if the installation lacks pgvector. */
-    public static @Nullable PostgresStore start(Path program, Path home, int dimension, boolean isAngular) throws IOException {
+    public static @Nullable PostgresStore start(Path program, Path home, int dimension, boolean isAngular)
+            throws IOException {
         Path data = Files.createDirectory(home.resolve("data"));
         Subprocess.run(command(program.resolveSibling("initdb"), data, "-U", "grape", "-A", "trust", "--no-locale"));
         int port = FreePorts.find(1).getFirst();
@@ -61,7 +61,7 @@ this.server = launch(program, data);
                 maintenance_work_mem = 2GB
                 max_wal_size = 8GB
                 """.formatted(port), StandardOpenOption.APPEND);
-PostgresStore store = new PostgresStore(program, port, isAngular, data);
+        PostgresStore store = new PostgresStore(program, port, isAngular, data);
         if (store.execute("SELECT name FROM pg_available_extensions WHERE name = 'vector'")
                 .isEmpty()) {
             store.close();
@@ -69,13 +69,14 @@ PostgresStore store = new PostgresStore(program, port, isAngular, data);
         }
         store.execute("CREATE EXTENSION vector");
         store.connections.close(); // the driver has cached that the vector type is unknown
-        store.execute("CREATE TABLE points (id bigint PRIMARY KEY, embedding vector(" + dimension
-                + "), payload jsonb)");
+        store.execute(
+                "CREATE TABLE points (id bigint PRIMARY KEY, embedding vector(" + dimension + "), payload jsonb)");
         return store;
     }
 
     private static Subprocess launch(Path program, Path data) throws IOException {
-        return Subprocess.start(List.of(command(program, data)), data.resolveSibling("postgres.log")).awaitOutput("ready to accept connections");
+        return Subprocess.start(List.of(command(program, data)), data.resolveSibling("postgres.log"))
+                .awaitOutput("ready to accept connections");
     }
 
     /** Starts the server again after {@link #close}. */
@@ -187,7 +188,11 @@ PostgresStore store = new PostgresStore(program, port, isAngular, data);
 
     /** Like {@link #search}, among the points that satisfy an SQL condition. */
     public int[] searchWhere(String condition, float[] query) {
-        return select("id, payload", condition, query, row -> Points.checkedId(row.getLong(1), Payloads.parse(row.getString(2))));
+        return select(
+                "id, payload",
+                condition,
+                query,
+                row -> Points.checkedId(row.getLong(1), Payloads.parse(row.getString(2))));
     }
 
     @Override
@@ -195,10 +200,11 @@ PostgresStore store = new PostgresStore(program, port, isAngular, data);
         return select("id", "true", query, row -> row.getInt(1));
     }
 
-    private int[] select(String columns, String condition, float[] query, ConnectionPool.Call<ResultSet, Integer> idOf) {
+    private int[] select(
+            String columns, String condition, float[] query, ConnectionPool.Call<ResultSet, Integer> idOf) {
         // The driver caches the prepared statement for each connection.
-        String sql = "SELECT " + columns + " FROM points WHERE " + condition + " ORDER BY embedding " + (isAngular ? "<=>" : "<->")
-                + " ? LIMIT " + Points.K;
+        String sql = "SELECT " + columns + " FROM points WHERE " + condition + " ORDER BY embedding "
+                + (isAngular ? "<=>" : "<->") + " ? LIMIT " + Points.K;
         return connections.call(connection -> {
             try (PreparedStatement search = connection.prepareStatement(sql)) {
                 search.setObject(1, new PGvector(query));

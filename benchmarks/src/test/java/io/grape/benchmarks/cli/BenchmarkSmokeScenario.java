@@ -158,10 +158,11 @@ class BenchmarkSmokeScenario {
     @Test
     void capacityReportsCostPerPointAndRecallInEveryCacheState() throws Exception {
         CommandResult result = bench("capacity --quick --dir DIR");
-assertThat(result.tableValue("load and index", "CPU seconds")).isPositive();
-assertThat(result.tableValue("disk, collection", "bytes/point")).isGreaterThan(1_300);
-assertThat(result.tableValue("graph, codes", "bytes/point")).isGreaterThanOrEqualTo(192);
-for (String row : List.of("after the load", "cached, 10 %", "first after a kill", "evicted, 0.5 %", "during compaction")) {
+        assertThat(result.tableValue("load and index", "CPU seconds")).isPositive();
+        assertThat(result.tableValue("disk, collection", "bytes/point")).isGreaterThan(1_300);
+        assertThat(result.tableValue("graph, codes", "bytes/point")).isGreaterThanOrEqualTo(192);
+        for (String row : List.of(
+                "after the load", "cached, 10 %", "first after a kill", "evicted, 0.5 %", "during compaction")) {
             assertThat(result.tableValue(row, "recall@10")).as(row).isGreaterThan(0.9);
         }
     }
