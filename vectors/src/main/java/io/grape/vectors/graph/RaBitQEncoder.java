@@ -28,6 +28,15 @@ final class RaBitQEncoder {
      */
     static final float STANDARD_ERROR = 0.11f;
 
+    /** From this dimension, the components of most rotated vectors are so close to normal that one grid suits them all. */
+    private static final int MIN_NORMAL_DIMENSION = 512;
+
+    /** The best step for 16 levels, in standard deviations (Max, "Quantizing for minimum distortion", 1960, table II). */
+    private static final float NORMAL_STEP = 0.3352f;
+
+    /** That step loses 1.15 % of the variance on average. The other grids are tried if it loses more than this. */
+    private static final float MAX_NORMAL_LOSS = 0.013f;
+
     private static final int GRID_COUNT = 16;
     private static final float MIN_GRID_SCALE = 0.5f;
     private static final float GRID_STEP = 0.035f;
@@ -48,7 +57,7 @@ final class RaBitQEncoder {
             maxAbs = Math.max(maxAbs, Math.abs(component));
             squaredNorm += component * component;
         }
-        float inverseStep = maxAbs > 0 ? bestInverseStep(vector, maxAbs) : 0;
+        float inverseStep = maxAbs > 0 ? bestInverseStep(vector, maxAbs, squaredNorm) : 0;
         int words = layout.words();
         float product = 0;
         for (int word = 0; word < words; word++) {
@@ -89,27 +98,40 @@ final class RaBitQEncoder {
         memory.set(NodeFiles.FLOAT, factorOffset + Float.BYTES, (float) error);
     }
 
-    /** Returns the reciprocal of the step size that maximizes the cosine between the vector and its code. */
+    /** Returns the reciprocal of a step size that nearly maximizes the cosine between the vector and its code. */
     @HotPath
-    private static float bestInverseStep(float[] vector, float maxAbs) {
+    private static float bestInverseStep(float[] vector, float maxAbs, float squaredNorm) {
+        if (vector.length >= MIN_NORMAL_DIMENSION) {
+            float inverseStep = 1 / (NORMAL_STEP * (float) Math.sqrt(squaredNorm / vector.length));
+            float projection = projection(vector, inverseStep);
+            if (Float.isFinite(inverseStep) && projection * projection > (1 - MAX_NORMAL_LOSS) * squaredNorm) {
+                return inverseStep;
+            }
+        }
         float best = 0;
-        float bestCosine = -1;
+        float bestProjection = -1;
         for (int grid = 0; grid < GRID_COUNT; grid++) {
             float inverseStep = LEVELS / 2f / (maxAbs * (MIN_GRID_SCALE + GRID_STEP * grid));
-            float product = 0;
-            float squaredNorm = 0;
-            for (float component : vector) {
-                float value = quantize(component, inverseStep) - ZERO_POINT;
-                product += value * component;
-                squaredNorm += value * value;
-            }
-            float cosine = product / (float) Math.sqrt(squaredNorm);
-            if (cosine > bestCosine) {
-                bestCosine = cosine;
+            float projection = projection(vector, inverseStep);
+            if (projection > bestProjection) {
+                bestProjection = projection;
                 best = inverseStep;
             }
         }
         return best;
+    }
+
+    /** Returns the length of a vector in the direction of its code. */
+    @HotPath
+    private static float projection(float[] vector, float inverseStep) {
+        float product = 0;
+        float squaredNorm = 0;
+        for (float component : vector) {
+            float value = quantize(component, inverseStep) - ZERO_POINT;
+            product += value * component;
+            squaredNorm += value * value;
+        }
+        return product / (float) Math.sqrt(squaredNorm);
     }
 
     private static int quantize(float component, float inverseStep) {
