@@ -17,7 +17,7 @@ final class Libc {
     static final MethodHandle FADVISE =
             NativeMemory.link("posix_fadvise", FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     static final MethodHandle MINCORE =
-            NativeMemory.link("mincore", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, ADDRESS));
+            NativeMemory.link("mincore", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
 
     private Libc() {}
 }

@@ -42,7 +42,7 @@ public final class NativeMemory {
     static final long PAGE_BYTES = MADVISE == null ? 1 : pageBytes();
 
     /** The JVM generates a class for a method handle after 127 calls, which must not happen on a hot path. */
-    private static final int WARM_UP_CALLS = 130;
+    static final int WARM_UP_CALLS = 130;
 
     static {
         for (int i = 0; i < WARM_UP_CALLS; i++) {

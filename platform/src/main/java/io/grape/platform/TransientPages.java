@@ -50,7 +50,7 @@ public final class TransientPages implements AutoCloseable {
         BitSet missing = new BitSet();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment isCached = arena.allocate(Math.ceilDiv(bytes, PAGE_BYTES));
-            if ((int) Libc.MINCORE.invokeExact(address, bytes, isCached) == 0) {
+            if ((int) Libc.MINCORE.invokeExact(address, bytes, isCached.address()) == 0) {
                 for (int page = 0; page < isCached.byteSize(); page++) {
                     missing.set(page, (isCached.get(JAVA_BYTE, page) & 1) == 0);
                 }

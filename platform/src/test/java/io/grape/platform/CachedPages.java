@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Evicts and counts the cached pages of the files in a directory whose names start with a prefix. */
@@ -22,6 +23,22 @@ public final class CachedPages {
             TransientPages.evict(file.toPath(), 0, 0);
         }
         assumeTrue(bytes(directory, prefix) == 0, "the file system keeps its files in memory");
+    }
+
+    /** Evicts the clean pages of files that this process has mapped, except for reads in progress. */
+    public static void unmapAndEvict(Path directory, String prefix) throws IOException {
+        assumeTrue(NativeMemory.IS_LINUX);
+        String path = directory.toRealPath() + "/" + prefix;
+        for (String mapping : Files.readAllLines(Path.of("/proc/self/maps"))) {
+            if (mapping.contains(path)) {
+                String[] range = mapping.split("[- ]", 3);
+                long start = Long.parseLong(range[0], 16);
+                NativeMemory.advise(start, Long.parseLong(range[1], 16) - start, NativeMemory.Advice.DONT_NEED);
+            }
+        }
+        for (File file : list(directory, prefix)) {
+            TransientPages.evict(file.toPath(), 0, 0);
+        }
     }
 
     /** Returns the size of the cached pages. */

@@ -35,10 +35,16 @@ final class CandidateRescorer {
     @HotPath
     boolean hasEligible(int k, double limit, RowCollector out) {
         prefetchedCount = 0;
+        // An inexact filter must be tested before it is known which vectors are needed.
+        boolean requestsVectors = !scanner.isFilterExact();
         int eligible = 0;
         for (int i = 0; i < searcher.count() && i < limit; i++) {
-            prefetchFrom(i, k - eligible);
-            if (scanner.isEligible(searcher.row(i), out) && ++eligible == k) {
+            prefetchFrom(i, k - eligible, out);
+            if (!scanner.isEligible(searcher.row(i), out)) {
+                continue;
+            }
+            requestsVectors = requestsVectors && out.requestVector(searcher.row(i));
+            if (++eligible == k) {
                 kthCandidate = i;
                 return !searcher.droppedCopiesBefore(i);
             }
@@ -75,7 +81,7 @@ final class CandidateRescorer {
                 }
             }
             lastEstimate = searcher.estimate(i);
-            prefetchFrom(i, k - rescored);
+            prefetchFrom(i, k - rescored, out);
             int row = searcher.row(i);
             if (!unreachable.contains(row) && scanner.isEligible(row, out)) {
                 double error = out.collect(row) - searcher.estimate(i);
@@ -89,12 +95,16 @@ final class CandidateRescorer {
 
     /** Prefetches the candidates from index {@code i} that are likely to be rescored, unless already done. */
     @HotPath
-    private void prefetchFrom(int i, int needed) {
+    private void prefetchFrom(int i, int needed, RowCollector out) {
         if (i < prefetchedCount) {
             return;
         }
         prefetchedCount =
                 Math.min(searcher.count(), i + Math.clamp(needed, SPECULATIVE_PREFETCH_ROWS, RowScanner.BATCH_ROWS));
+        boolean isOnDisk = true;
+        for (int next = i; next < prefetchedCount && isOnDisk; next++) {
+            isOnDisk = scanner.request(searcher.row(next), out);
+        }
         for (int next = i; next < prefetchedCount; next++) {
             scanner.prefetchIfMatching(searcher.row(next));
         }

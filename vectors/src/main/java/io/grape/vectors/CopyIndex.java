@@ -2,17 +2,25 @@ package io.grape.vectors;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.RowVectors;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.NativeArray;
+import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
+import io.grape.vectors.segment.StoreFiles;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Lists the rows of a dense column by the hash of their vector, to find all copies of one. The graph cannot do that,
  * because pruning and the removal of nodes cut the edges between copies.
+ *
+ * <p>No vector is read. Its stored checksum is a CRC of the point's id and the vector, and a CRC is linear, so removing
+ * the contribution of each bit of the id leaves a hash of the vector alone.
  *
  * <p>The searches that need the index build it, so a column without copies pays nothing. It takes 8 bytes of native
  * memory per row. Each bucket is linked from its newest row to its oldest, and includes deleted rows.
@@ -23,10 +31,17 @@ final class CopyIndex {
     static final int END = -1;
 
     private static final int BUCKETS = 1 << 14;
-    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    /** Cost of hashing a row, in the units of a work meter. */
+    static final int HASH_COST = 128;
+
     private static final VarHandle INTS = ValueLayout.JAVA_INT.varHandle();
 
-    private final RowVectors rows;
+    private final RecordTable records;
+    private final DenseVectors vectors;
+
+    /** For each bit of an id, low half first, how setting it changes the checksum of a vector. */
+    private final int[] idBitChecksums = new int[2 * Long.SIZE];
 
     /** Per bucket, its newest row plus one, or 0. */
     private final NativeArray heads;
@@ -36,11 +51,19 @@ final class CopyIndex {
     private final AtomicBoolean isBeingExtended = new AtomicBoolean();
     private volatile int coveredRows;
 
-    CopyIndex(RowTable table, RowVectors rows) {
-        this.rows = rows;
+    CopyIndex(RowTable table, Column column, DenseVectors vectors) {
+        this.records = table.files().rows();
+        this.vectors = vectors;
         this.heads = table.newArray(Integer.BYTES);
         this.previousRows = table.newArray(Integer.BYTES);
         this.hashes = table.newArray(Integer.BYTES);
+        Row row = new Row();
+        ByteBuffer zeros = ByteBuffer.allocate(column.vectorBytes());
+        int base = row.reset(0, 0, 0).checksumOf(column.id(), zeros);
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+            idBitChecksums[bit] = base ^ row.reset(0, 1L << bit, 0).checksumOf(column.id(), zeros.clear());
+            idBitChecksums[Long.SIZE + bit] = base ^ row.reset(1L << bit, 0, 0).checksumOf(column.id(), zeros.clear());
+        }
     }
 
     /**
@@ -58,7 +81,7 @@ final class CopyIndex {
                 for (int row = coveredRows; row < rowCount; row++) {
                     add(row);
                     coveredRows = row + 1;
-                    meter.charge(rows.strideBytes());
+                    meter.charge(HASH_COST);
                 }
             } finally {
                 isBeingExtended.set(false);
@@ -69,8 +92,7 @@ final class CopyIndex {
 
     @HotPath
     private void add(int row) {
-        if (rows.hasVector(row)) {
-            rows.readAhead(row);
+        if (vectors.has(row)) {
             int hash = hashOf(row);
             set(hashes, row, hash);
             set(previousRows, row, get(heads, bucketOf(hash)) - 1);
@@ -81,13 +103,22 @@ final class CopyIndex {
     /** Returns the hash of a row's vector. The row need not be in the index. */
     @HotPath
     int hashOf(int row) {
-        long start = rows.address(row);
-        long hash = 0;
-        for (int offset = 0; offset < rows.strideBytes(); offset += Long.BYTES) {
-            hash = (hash + AddressSpace.ALL.get(ValueLayout.JAVA_LONG_UNALIGNED, start + offset)) * GOLDEN_RATIO;
-            hash ^= hash >>> Integer.SIZE;
+        if (!vectors.has(row)) {
+            return 0;
         }
-        return (int) ((hash * GOLDEN_RATIO) >>> Integer.SIZE);
+        long record = records.verify(row);
+        return vectors.unverifiedChecksum(row)
+                ^ checksumOfBits(RecordTable.field(record, StoreFiles.ID_LOW), 0)
+                ^ checksumOfBits(RecordTable.field(record, StoreFiles.ID_HIGH), Long.SIZE);
+    }
+
+    @HotPath
+    private int checksumOfBits(long bits, int firstBit) {
+        int checksum = 0;
+        for (long remaining = bits; remaining != 0; remaining &= remaining - 1) {
+            checksum ^= idBitChecksums[firstBit + Long.numberOfTrailingZeros(remaining)];
+        }
+        return checksum;
     }
 
     /** Returns the newest row with a hash, or {@link #END}. Different vectors can share a hash. */

@@ -3,6 +3,7 @@ package io.grape.vectors;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.WorkMeter;
@@ -24,6 +25,7 @@ final class ExactScorer implements RowCollector {
     private static final int SPARSE_DIVISOR = 2;
 
     private final MappedView view;
+    private final int columnId;
     private final Metric metric;
     private final DenseVectors vectors;
     private final int strideBytes;
@@ -36,6 +38,7 @@ final class ExactScorer implements RowCollector {
 
     ExactScorer(MappedView view, Column column, DenseVectors vectors, QueryDistance distance, TopK topK) {
         this.view = view;
+        this.columnId = column.id();
         this.metric = column.metric();
         this.vectors = vectors;
         this.strideBytes = DenseVectors.strideBytes(column);
@@ -63,6 +66,18 @@ final class ExactScorer implements RowCollector {
     @HotPath
     public boolean isVisible(int row) {
         return view.isLive(row) && vectors.has(row);
+    }
+
+    @Override
+    @HotPath
+    public boolean requestVector(int row) {
+        return view.prefetch(row, columnId);
+    }
+
+    @Override
+    @HotPath
+    public boolean requestPayload(int row) {
+        return view.prefetch(row, Row.PAYLOAD);
     }
 
     @Override
@@ -113,7 +128,7 @@ final class ExactScorer implements RowCollector {
             meter.charge((long) count * strideBytes);
             // Points are often overwritten or deleted in the order in which they were written.
             if (hasVisibleRow(first, count)) {
-                vectors.readAhead(first, count, 1);
+                vectors.readAhead(first, count);
                 distance.toAll(vectors.address(first), count, distances);
                 collectBlock(first, count);
                 scanned += count;
@@ -134,12 +149,24 @@ final class ExactScorer implements RowCollector {
 
     @HotPath
     private void collectMatches(RoaringBitmap rows, int from, int to) {
+        int count = 0;
         for (long row = rows.nextValue(from); row >= 0 && row < to; row = rows.nextValue((int) row + 1)) {
+            if (count++ % MAX_BLOCK_ROWS == 0) {
+                requestMatches(rows, row, to);
+            }
             meter.charge(strideBytes);
             if (isVisible((int) row)) {
                 collect((int) row);
             }
             scanned++;
+        }
+    }
+
+    @HotPath
+    private void requestMatches(RoaringBitmap rows, long first, int to) {
+        long row = first;
+        for (int i = 0; i < MAX_BLOCK_ROWS && row >= 0 && row < to && requestVector((int) row); i++) {
+            row = rows.nextValue((int) row + 1);
         }
     }
 

@@ -175,8 +175,12 @@ final class ExampleSearch {
                 }
             }
         }
+        Arrays.sort(hashes);
         for (int row = coveredRows; row < indexedRows; row++) {
-            scanOnce(row);
+            meter.charge(CopyIndex.HASH_COST);
+            if (Arrays.binarySearch(hashes, copies.hashOf(row)) >= 0) {
+                scanOnce(row);
+            }
         }
     }
 
@@ -213,7 +217,12 @@ final class ExampleSearch {
             if (collect(next) && !next.isSeed() && next.key() == next.guideKey()) {
                 width = Math.min(ef, width + (double) ef / k);
             }
-            int count = graph.loadNeighbors(next.row(), visited, batch);
+            int count = graph.listNeighbors(next.row(), visited, batch);
+            boolean isOnDisk = true;
+            for (int i = 0; i < count && isOnDisk; i++) {
+                isOnDisk = view.prefetch(batch[i], column.id());
+            }
+            graph.prefetch(batch, count);
             for (int i = 0; i < count; i++) {
                 visit(batch[i], false);
             }
@@ -267,7 +276,7 @@ final class ExampleSearch {
             return;
         }
         for (int row = Math.max(first, vectors.firstRow()); row < view.rowCount(); row++) {
-            vectors.readAhead(row, 1, 1);
+            vectors.readAhead(row, 1);
             scanRow(row);
         }
     }

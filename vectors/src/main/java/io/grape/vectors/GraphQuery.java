@@ -112,6 +112,10 @@ final class GraphQuery implements AutoCloseable {
         SearchStrategy strategy = SearchStrategy.EXACT_SCAN;
         if (traverse(k, ef, nodesPerLiveRow(liveRows), indexedRows, out)) {
             strategy = collectResults(k, SearchStrategy.GRAPH, out);
+        } else if (!searcher.lacksPositiveProducts() && planner.scan(indexedRows, k) == SearchStrategy.QUANTIZED_SCAN) {
+            // The query is surrounded by deleted rows, or by copies of which most are deleted.
+            scanner.scanCodesForTies(k, out);
+            strategy = SearchStrategy.QUANTIZED_SCAN;
         } else {
             out.collectRange(0, indexedRows);
         }
@@ -152,6 +156,9 @@ final class GraphQuery implements AutoCloseable {
             return overall(strategy, scanner.scanUnindexed(effectiveEf, out));
         }
         SearchStrategy scan = planner.scan(matching.rows().getLongCardinality(), k);
+        if (scan == SearchStrategy.QUANTIZED_SCAN) {
+            scanner.collectBestCodesFirst(matching.rows(), k, out);
+        }
         scanner.scanMatches(matching.rows(), 0, scan == SearchStrategy.QUANTIZED_SCAN, out);
         return scan;
     }

@@ -18,6 +18,7 @@ import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.RecordTable;
+import io.grape.vectors.segment.RowPrefetcher;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoredColumn;
@@ -41,6 +42,7 @@ final class MappedView implements StoreView {
     private final RowTable table;
     private final StoreFiles files;
     private final ReaderPins.Pin pin;
+    private final RowPrefetcher prefetcher;
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
     private final Int2ObjectHashMap<Searcher> searchers = new Int2ObjectHashMap<>();
@@ -57,6 +59,7 @@ final class MappedView implements StoreView {
         this.store = store;
         this.table = store.rows();
         this.files = table.files();
+        this.prefetcher = new RowPrefetcher(table);
         this.pin = store.pins().newPin();
     }
 
@@ -229,6 +232,9 @@ final class MappedView implements StoreView {
     @Override
     public boolean hasVector(int row, int columnId) {
         StoredColumn column = StoreFiles.find(columns, columnId);
+        if (column != null && column.dense() == null) {
+            prefetcher.onRead(checked(row), columnId);
+        }
         return column != null && table.hasVector(checked(row), column);
     }
 
@@ -236,22 +242,30 @@ final class MappedView implements StoreView {
     @HotPath
     public Row read(int row, Row target) {
         rowsRead++;
-        return table.read(checked(row), sequence, columns, target);
+        prefetcher.onRead(checked(row), Row.ALL_VALUES);
+        return table.read(row, sequence, columns, target);
     }
 
     @Override
     @HotPath
     public Row read(int row, int columnId, Row target) {
         rowsRead++;
+        prefetcher.onRead(checked(row), columnId);
         if (columnId == Row.PAYLOAD) {
-            return table.readPayload(checked(row), sequence, target);
+            return table.readPayload(row, sequence, target);
         }
-        table.readId(checked(row), sequence, target);
+        table.readId(row, sequence, target);
         StoredColumn column = StoreFiles.find(columns, columnId);
         if (column != null) {
             table.readVector(row, column, target);
         }
         return target;
+    }
+
+    @Override
+    @HotPath
+    public boolean prefetch(int row, int columnId) {
+        return !isLive(row) || prefetcher.request(row, columnId);
     }
 
     @Override
@@ -268,8 +282,9 @@ final class MappedView implements StoreView {
 
     @Override
     public MemorySegment value(int row, int columnId, Row scratch) {
+        prefetcher.onRead(checked(row), columnId);
         MemorySegment mapped =
-                StoreFiles.find(columns, columnId) == null ? null : table.mappedBlob(checked(row), columnId, scratch);
+                StoreFiles.find(columns, columnId) == null ? null : table.mappedBlob(row, columnId, scratch);
         if (mapped == null) {
             return StoreView.super.value(row, columnId, scratch);
         }

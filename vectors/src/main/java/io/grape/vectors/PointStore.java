@@ -489,8 +489,8 @@ public final class PointStore implements AutoCloseable {
                     Reason.DISK_FULL, "cannot create " + graphDirectory(columnId) + "; the disk may be full", e);
         }
         VectorGraph vectorGraph = VectorGraph.open(graphDirectory(columnId), graphConfig, vectors, budget);
-        StoreGraph graph = new StoreGraph(
-                vectorGraph, new UnindexedCodes(vectorGraph, vectors), vectors, new CopyIndex(rows(), vectors));
+        StoreGraph graph =
+                new StoreGraph(vectorGraph, new UnindexedCodes(vectorGraph, vectors), vectors, vectors.newCopyIndex());
         Int2ObjectHashMap<StoreGraph> updated = new Int2ObjectHashMap<>(graphs);
         updated.put(columnId, graph);
         graphs = updated;

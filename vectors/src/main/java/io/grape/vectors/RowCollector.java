@@ -10,6 +10,12 @@ interface RowCollector {
     /** Returns whether a row is live in the snapshot and has a vector. Accepts any row number; ignores the filter. */
     boolean isVisible(int row);
 
+    /** Starts reading a row's vector from disk. Returns false if the vectors appear to be in memory. */
+    boolean requestVector(int row);
+
+    /** Like {@link #requestVector}, for the payload that a filter will test. */
+    boolean requestPayload(int row);
+
     /** Scores a visible row that matches the filter, keeps it if it is competitive, and returns its distance. */
     float collect(int row);
 

@@ -7,6 +7,8 @@ import io.grape.vectors.model.Metric;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.unindexed.UnindexedScanner;
+import java.util.Arrays;
+import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIteratorFlyweight;
 import org.roaringbitmap.RoaringBitmap;
@@ -32,6 +34,7 @@ final class RowScanner implements AutoCloseable {
     private final int[] batch = new int[BATCH_ROWS];
     private final IntIteratorFlyweight matchIterator = new IntIteratorFlyweight();
 
+    private final IntHashSet collectedEarly = new IntHashSet();
     private @Nullable RowFilter filter;
     private WorkMeter meter = WorkMeter.UNLIMITED;
     private int indexedRows;
@@ -64,6 +67,7 @@ final class RowScanner implements AutoCloseable {
     @HotPath
     void detach() {
         filter = null;
+        collectedEarly.clear();
         matchIterator.wrap(NO_MATCHES);
     }
 
@@ -92,6 +96,48 @@ final class RowScanner implements AutoCloseable {
         return true;
     }
 
+    /**
+     * If the vectors are on disk, collects the k matches with the best codes before {@link #scanMatches} does the rest.
+     * That costs a second pass over the codes, but the scan would otherwise read every vector that is among the best
+     * so far, which is several times as many.
+     */
+    void collectBestCodesFirst(RoaringBitmap matches, int k, RowCollector out) {
+        // Each query probes another row, because the probe itself loads it.
+        int probed = Math.floorMod(Arrays.hashCode(searcher.transformedQuery()), matches.getCardinality());
+        if (!out.requestVector(matches.select(probed))) {
+            return;
+        }
+        searcher.clearResults(k);
+        matchIterator.wrap(matches);
+        while (matchIterator.hasNext()) {
+            int count = nextMatches();
+            int visible = 0;
+            for (int i = 0; i < count; i++) {
+                if (batch[i] < indexedRows && out.isVisible(batch[i])) {
+                    batch[visible++] = batch[i];
+                }
+            }
+            searcher.offerByEstimate(batch, visible);
+            countBatch(count, 0);
+        }
+        for (int i = 0; i < searcher.count(); i++) {
+            out.requestVector(searcher.row(i));
+        }
+        for (int i = 0; i < searcher.count(); i++) {
+            out.collect(searcher.row(i));
+            collectedEarly.add(searcher.row(i));
+        }
+    }
+
+    /** Fills the batch, and returns its size. */
+    private int nextMatches() {
+        int count = 0;
+        while (count < batch.length && matchIterator.hasNext()) {
+            batch[count++] = matchIterator.next();
+        }
+        return count;
+    }
+
     /** Collects the matches from row {@code first} onwards, optionally pruning those that have codes. */
     void scanMatches(RoaringBitmap matches, int first, boolean prunes, RowCollector out) {
         int encodedRows = unindexedScan.hasInt4Codes() ? Math.max(indexedRows, unindexedScan.end()) : indexedRows;
@@ -99,10 +145,7 @@ final class RowScanner implements AutoCloseable {
         matchIterator.wrap(matches);
         matchIterator.advanceIfNeeded(first);
         while (matchIterator.hasNext()) {
-            int count = 0;
-            while (count < batch.length && matchIterator.hasNext()) {
-                batch[count++] = matchIterator.next();
-            }
+            int count = nextMatches();
             if (out.pollTie()) {
                 searcher.onTie();
             }
@@ -112,8 +155,9 @@ final class RowScanner implements AutoCloseable {
                 retained = searcher.retainWithin(batch, count, threshold(out));
             }
             unprunedBatches = retained == count ? unprunedBatches + 1 : 0;
+            requestBatch(retained, out);
             for (int i = 0; i < retained; i++) {
-                if (out.isVisible(batch[i])) {
+                if (out.isVisible(batch[i]) && !collectedEarly.contains(batch[i])) {
                     out.collect(batch[i]);
                 }
             }
@@ -136,6 +180,7 @@ final class RowScanner implements AutoCloseable {
                 }
             }
             int retained = searcher.retainWithin(batch, count, threshold(out));
+            requestBatch(retained, out);
             for (int i = 0; i < retained; i++) {
                 if (isEligible(batch[i], out) && out.collect(batch[i]) <= out.worstDistance()) {
                     competitive++;
@@ -175,6 +220,23 @@ final class RowScanner implements AutoCloseable {
     @HotPath
     boolean isFilterExact() {
         return filter == null || filter.isExact();
+    }
+
+    /** Starts reading from disk what a candidate needs first. Returns false if the data appears to be in memory. */
+    @HotPath
+    boolean request(int row, RowCollector out) {
+        if (!isFilterExact()) {
+            return out.requestPayload(row);
+        }
+        return (filter != null && !filter.test(row)) || out.requestVector(row);
+    }
+
+    @HotPath
+    private void requestBatch(int count, RowCollector out) {
+        boolean isOnDisk = count > 1;
+        for (int i = 0; i < count && isOnDisk; i++) {
+            isOnDisk = out.requestVector(batch[i]);
+        }
     }
 
     @HotPath

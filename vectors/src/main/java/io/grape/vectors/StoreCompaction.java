@@ -5,13 +5,12 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
+import io.grape.vectors.segment.RowPrefetcher;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.Scrubber;
 import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoreManifest;
-import io.grape.vectors.segment.StoredColumn;
 
 /**
  * Incrementally copies the live data of a source store to an empty target while the source continues to serve reads
@@ -39,6 +38,7 @@ public final class StoreCompaction {
     private final PointStore target;
     private final RowTable table;
     private final StoreFiles files;
+    private final RowPrefetcher prefetcher;
     private final Row row = new Row();
     private final RowMapping mapping;
     private final long startSequence;
@@ -72,6 +72,7 @@ public final class StoreCompaction {
         this.target = target;
         this.table = source.rows();
         this.files = table.files();
+        this.prefetcher = new RowPrefetcher(table);
         this.startSequence = startSequence(source);
         this.nextRevision = files.revisions().count();
         this.nextDeletion = files.deletions().count();
@@ -148,21 +149,10 @@ public final class StoreCompaction {
                 && nextDeletion == files.deletions().count();
     }
 
-    /** Returns the next row and moves past it. */
-    private int takeRow() {
-        for (StoredColumn column : files.columns()) {
-            DenseVectors dense = column.dense();
-            if (dense != null) {
-                dense.readAhead(nextRow, 1, 1);
-            }
-        }
-        return nextRow++;
-    }
-
     /** Processes the record with the lowest sequence number and returns the cost. */
     private int step() {
         if (nextRow < files.rows().count() && table.deletedAt(nextRow) <= startSequence) {
-            mapping.drop(takeRow());
+            mapping.drop(nextRow++);
             return 1;
         }
         long appendedAt = sequenceOf(files.rows(), nextRow);
@@ -171,7 +161,8 @@ public final class StoreCompaction {
         long sequence = Math.min(appendedAt, Math.min(revisedAt, deletedAt));
         target.setSequence(sequence - 1);
         if (sequence == appendedAt) {
-            target.append(table.read(takeRow(), Math.max(sequence, startSequence), files.columns(), row));
+            prefetcher.onRead(nextRow, Row.ALL_VALUES);
+            target.append(table.read(nextRow++, Math.max(sequence, startSequence), files.columns(), row));
             nextDeletion += deletedAt == sequence ? 1 : 0;
         } else if (sequence == revisedAt) {
             target.setPayload(table.readRevision(nextRevision++, row));

@@ -122,7 +122,11 @@ final class StoreRows implements RowVectors {
 
     @Override
     public void readAhead(int row) {
-        vectors.readAhead(row, 1, 1);
+        vectors.readAhead(row, 1);
+    }
+
+    CopyIndex newCopyIndex() {
+        return new CopyIndex(table, column, vectors);
     }
 
     Column column() {

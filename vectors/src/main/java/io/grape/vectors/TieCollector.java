@@ -159,6 +159,10 @@ final class TieCollector {
         for (int i = 0; i < candidates; i++) {
             int hash = copies.hashOf(searcher.row(i));
             if (out.distanceTo(searcher.row(i)) <= scanner.threshold(out) && collectedHashes.add(hash)) {
+                int requested = copies.newest(hash);
+                while (requested != CopyIndex.END && scanner.request(requested, out)) {
+                    requested = copies.previous(requested);
+                }
                 for (int row = copies.newest(hash); row != CopyIndex.END; row = copies.previous(row)) {
                     if (row < coveredRows && !unreachable.contains(row)) {
                         scanner.collectIfEligible(row, out);
@@ -167,7 +171,8 @@ final class TieCollector {
             }
         }
         for (int row = coveredRows; row < indexedRows; row++) {
-            if (!unreachable.contains(row)) {
+            scanner.meter().charge(CopyIndex.HASH_COST);
+            if (collectedHashes.contains(copies.hashOf(row)) && !unreachable.contains(row)) {
                 scanner.collectIfEligible(row, out);
             }
         }

@@ -145,8 +145,21 @@ public final class GraphSearcher implements AutoCloseable {
         return retained;
     }
 
-    /** Lists the neighbors of a node that are not excluded, prefetches their vectors, and returns their number. */
-    public int loadNeighbors(int node, BitSet excluded, int[] neighbors) {
+    /** Empties the results, so that {@link #offerByEstimate} can fill them with up to k rows. */
+    public void clearResults(int k) {
+        search.beam().reset(k, Integer.MAX_VALUE);
+    }
+
+    /** Adds those of up to {@link #MAX_NEIGHBORS} indexed rows to the results that are competitive. Modifies {@code rows}. */
+    public void offerByEstimate(int[] rows, int count) {
+        int scored = scorer.codes().score(rows, count, search.beam().threshold(), estimates);
+        for (int i = 0; i < scored; i++) {
+            search.beam().offer(rows[i], estimates[i]);
+        }
+    }
+
+    /** Lists the neighbors of a node that are not excluded, and returns their number. */
+    public int listNeighbors(int node, BitSet excluded, int[] neighbors) {
         NodeFiles nodes = graph.nodes();
         NodeFiles.readSlots(AddressSpace.ALL, nodes.linksAddress(nodes.baseAddressesAcquire(), node), batch);
         int count = 0;
@@ -156,8 +169,12 @@ public final class GraphSearcher implements AutoCloseable {
                 neighbors[count++] = neighbor;
             }
         }
-        scorer.prefetch(neighbors, count);
         return count;
+    }
+
+    /** Loads the vectors of up to {@link #MAX_NEIGHBORS} rows, so that their cache misses overlap. */
+    public void prefetch(int[] rows, int count) {
+        scorer.prefetch(rows, count);
     }
 
     /**

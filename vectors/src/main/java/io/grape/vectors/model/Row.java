@@ -44,6 +44,9 @@ public final class Row {
     /** The column id under which the payload is held. */
     public static final int PAYLOAD = -1;
 
+    /** Stands for the payload and all columns, where a reader announces what it needs. */
+    public static final int ALL_VALUES = -2;
+
     /** Encoded size of a row without values. */
     public static final int HEADER_BYTES = 40;
 

@@ -91,6 +91,17 @@ public interface StoreView extends AutoCloseable {
     /** Returns whether a row has a value in a column. */
     boolean hasVector(int row, int columnId);
 
+    /**
+     * Starts reading a value from disk. Call it for a batch of scattered rows before reading any of them, so that the
+     * reads overlap. A scan in row order needs no such call. Ignores rows that are not live.
+     *
+     * @param columnId a column, {@link Row#PAYLOAD} or {@link Row#ALL_VALUES}
+     * @return false if the values appear to be in memory, so that the rest of the batch can be skipped
+     */
+    default boolean prefetch(int row, int columnId) {
+        return false;
+    }
+
     /** Fills {@code target} with the id, version, payload and all vectors of a row, and returns it. */
     Row read(int row, Row target);
 

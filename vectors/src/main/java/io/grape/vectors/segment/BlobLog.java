@@ -32,6 +32,9 @@ final class BlobLog {
 
     static final int HEADER_WORDS = 2;
 
+    /** The pages of a longer value are requested together before it is read. */
+    static final int LARGE_VALUE_WORDS = (8 << 10) / Long.BYTES;
+
     private final MappedArray words;
 
     BlobLog(MappedArray words) {
@@ -126,6 +129,7 @@ final class BlobLog {
     void read(long position, Row target) {
         long descriptor = descriptor(position);
         int length = (int) descriptor;
+        requestIfLarge(position, length);
         int start = target.reserve(length);
         for (int done = 0; done < length; ) {
             long word = position + HEADER_WORDS + done / Long.BYTES;
@@ -147,11 +151,19 @@ final class BlobLog {
         if (wordsFor(length) > words.contiguousEntries(position)) {
             return null;
         }
+        requestIfLarge(position, length);
         MemorySegment value = AddressSpace.ALL.asSlice(words.address(position) + HEADER_WORDS * Long.BYTES, length);
         if (point.checksumOf((int) (descriptor >> Integer.SIZE), value.asByteBuffer()) != checksum(position)) {
             throw checksumMismatch(position, wordsFor(length));
         }
         return value;
+    }
+
+    @HotPath
+    private void requestIfLarge(long position, int length) {
+        if (wordsFor(length) > LARGE_VALUE_WORDS) {
+            words.startReading(position, position + wordsFor(length));
+        }
     }
 
     /** Returns whether the padding of a blob is still zero. No checksum covers it, and no read uses it. */

@@ -2,7 +2,6 @@ package io.grape.vectors.segment;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.platform.NativeMemory;
 import io.grape.platform.RowHash;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
@@ -10,6 +9,7 @@ import io.grape.vectors.model.Row;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 import org.agrona.BitUtil;
 
 /**
@@ -32,9 +32,6 @@ public final class DenseVectors {
     private static final int MIN_BULK_BYTES = 16 << 10;
     private static final int MAX_BUFFER_BYTES = 1 << 18;
 
-    /** Linux may ignore the rest of a larger request. */
-    private static final int READ_AHEAD_WINDOW_BYTES = 1 << 17;
-
     private static final int READ_AHEAD_WINDOWS = 8;
 
     private final Column column;
@@ -45,6 +42,9 @@ public final class DenseVectors {
     /** Has the layout of the file. The padding is never written and stays zero. */
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
+    /** While false, {@link #has} need not read a slot. The writer sets it before it publishes a row without a vector. */
+    private boolean mayLackVectors;
+
     private int bufferedRows;
     private boolean isBulkLoading = true;
 
@@ -53,6 +53,7 @@ public final class DenseVectors {
         this.firstRow = firstRow;
         this.checksums = checksums;
         this.vectors = vectors;
+        this.mayLackVectors = checksums.countAcquire() > 0;
     }
 
     /** Returns the size of a padded vector. */
@@ -70,7 +71,7 @@ public final class DenseVectors {
     /** Returns whether a row has a vector. A damaged slot counts as present, so that reading it fails. */
     @HotPath
     public boolean has(int row) {
-        return row >= firstRow && checkWord(row) != ABSENT;
+        return row >= firstRow && (!mayLackVectors || checkWord(row) != ABSENT);
     }
 
     /** Returns the address of a row's unverified vector in {@code AddressSpace.ALL}. */
@@ -101,17 +102,28 @@ public final class DenseVectors {
      * access.
      *
      * @param row the first of the {@code count} rows that the scan is at
-     * @param direction 1 for a scan towards higher rows, or -1
      */
     @HotPath
-    public void readAhead(int row, int count, int direction) {
-        int window = Math.max(1, Integer.highestOneBit(READ_AHEAD_WINDOW_BYTES / vectors.width()));
-        long from = (long) row - firstRow + (long) direction * READ_AHEAD_WINDOWS * window;
+    public void readAhead(int row, int count) {
+        int window = Math.max(1, Integer.highestOneBit(MappedArray.MAX_REQUEST_BYTES / vectors.width()));
+        long from = (long) row - firstRow + (long) READ_AHEAD_WINDOWS * window;
         long to = Math.min(from + count, vectors.countAcquire());
         for (long slot = (Math.max(0, from) + window - 1) & -window; slot < to; slot += window) {
-            long bytes = (long) Math.min(window, vectors.contiguousEntries(slot)) * vectors.width();
-            NativeMemory.advise(vectors.address(slot), bytes, NativeMemory.Advice.WILL_NEED);
+            vectors.startReading(slot, Math.min(slot + window, vectors.countAcquire()));
         }
+    }
+
+    /** Reads all checksums, and notes whether any row lacks a vector. Call it before readers can see the column. */
+    void loadChecksums() {
+        checksums.startReading(0, checksums.countAcquire());
+        checksums.requireReadable();
+        mayLackVectors = IntStream.range(0, (int) checksums.countAcquire())
+                .anyMatch(slot -> checkWord(firstRow + slot) == ABSENT);
+    }
+
+    @HotPath
+    MappedArray checksumArray() {
+        return checksums;
     }
 
     /** Returns the checksum of an existing vector. */
@@ -122,6 +134,12 @@ public final class DenseVectors {
             throw checksums.checksumMismatch(row - firstRow);
         }
         return (int) word;
+    }
+
+    /** Like {@link #checksum}, but returns an arbitrary value if the slot is damaged. */
+    @HotPath
+    public int unverifiedChecksum(int row) {
+        return (int) checkWord(row);
     }
 
     /** Verifies a row's vector, if it has one, and adds it to a row with the id of its point. */
@@ -163,6 +181,7 @@ public final class DenseVectors {
         return (RowHash.ofVector(row, checksum) << Integer.SIZE & Long.MAX_VALUE) | Integer.toUnsignedLong(checksum);
     }
 
+    @HotPath
     MappedArray array() {
         return vectors;
     }
@@ -206,6 +225,7 @@ public final class DenseVectors {
             buffer.put(position, row.array(), row.offset(column.id()), column.vectorBytes());
             word = checkWord(firstRow + (int) slot, row.checksum(column.id()));
         } else {
+            mayLackVectors = true;
             for (int offset = 0; offset < vectors.width(); offset += Long.BYTES) {
                 buffer.putLong(position + offset, 0);
             }

@@ -1,6 +1,7 @@
 package io.grape.vectors.segment;
 
 import io.grape.platform.HotPath;
+import io.grape.platform.NativeMemory;
 import io.grape.platform.TransientPages;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -19,6 +20,9 @@ final class MappedArray {
     private static final int INITIAL_STEP_BYTES = 1 << 16;
 
     private static final int STEP_BYTES = 1 << 19;
+
+    /** Linux may ignore the rest of a larger request to read ahead. */
+    static final int MAX_REQUEST_BYTES = 1 << 17;
 
     private final SegmentFiles files;
     private final int width;
@@ -145,6 +149,20 @@ final class MappedArray {
             files.file(layout.fileOf(entry))
                     .requireReadable(
                             offset, offset + Math.min(contiguousEntries(entry), countAcquire() - entry) * width);
+        }
+    }
+
+    /** Starts reading the entries {@code [from, to)} into the page cache. */
+    @HotPath
+    void startReading(long from, long to) {
+        for (long entry = from; entry < to; entry += contiguousEntries(entry)) {
+            long bytes = Math.min(contiguousEntries(entry), to - entry) * width;
+            for (long done = 0; done < bytes; done += MAX_REQUEST_BYTES) {
+                NativeMemory.advise(
+                        address(entry) + done,
+                        Math.min(MAX_REQUEST_BYTES, bytes - done),
+                        NativeMemory.Advice.WILL_NEED);
+            }
         }
     }
 

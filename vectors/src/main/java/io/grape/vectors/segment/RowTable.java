@@ -54,6 +54,7 @@ public final class RowTable implements AutoCloseable {
     private final StoreManifest.Sizes sizes;
     private final long oldestSequence;
     private final Arena arena = Arena.ofShared();
+    private final RowPrefetcher writerPrefetcher;
     private final Row comparedRow = new Row();
 
     /** Per row, the sequence number of its deletion, or 0. */
@@ -78,6 +79,7 @@ public final class RowTable implements AutoCloseable {
         this.revisions = files.revisions();
         this.blobs = files.blobs();
         this.damage = new StoreDamage(directory, rows);
+        this.writerPrefetcher = new RowPrefetcher(this);
         this.sizes = manifest.sizes();
         this.oldestSequence = manifest.oldestSequence();
         this.pointHash = manifest.pointHash();
@@ -107,6 +109,12 @@ public final class RowTable implements AutoCloseable {
     private void rebuildIndexes() {
         deletedAt.ensureCapacity(rows.count());
         latestRevisions.ensureCapacity(rows.count());
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            if (dense != null) {
+                dense.loadChecksums();
+            }
+        }
         files.deletions().array().requireReadable();
         revisions.array().requireReadable();
         for (int i = 0; i < files.deletions().count(); i++) {
@@ -190,7 +198,7 @@ public final class RowTable implements AutoCloseable {
 
     /** Returns the verified revision or row record that has a row's version and payload in a snapshot. */
     @HotPath
-    private long recordAt(int row, long sequence) {
+    long recordAt(int row, long sequence) {
         for (int revision = latestRevision(row); revision >= 0; ) {
             long record = revisions.verify(revision);
             if (field(record, SEQUENCE) <= sequence) {
@@ -366,6 +374,9 @@ public final class RowTable implements AutoCloseable {
         if (other.checksum(column.id()) != (dense == null ? blobs.checksum(blob) : dense.checksum(row))) {
             return false;
         }
+        // The pages of the value are then read together.
+        writerPrefetcher.request(row, column.id());
+        writerPrefetcher.onRead(row, column.id());
         comparedRow.reset(other.idHigh(), other.idLow(), other.version());
         if (dense == null) {
             blobs.read(blob, comparedRow);
@@ -529,9 +540,16 @@ public final class RowTable implements AutoCloseable {
         long original = rows.verify(row);
         long latest = latestRevision(row) < 0 ? original : recordAt(row, LATEST);
         try {
-            long blob = findBlob(latest, Row.PAYLOAD);
-            int checksum = blob == BlobLog.NONE ? 0 : blobs.checksum(blob);
-            livePayloadWords -= blob == BlobLog.NONE ? 0 : blobs.next(blob) - blob;
+            int checksum;
+            if (hasOnlyPayloadBlob(row)) {
+                checksum = blobChecksum(row, LATEST);
+                livePayloadWords -= field(latest, BLOB_END) - field(latest, BLOB_START);
+            } else {
+                writerPrefetcher.onRead(row, Row.PAYLOAD);
+                long blob = findBlob(latest, Row.PAYLOAD);
+                checksum = blob == BlobLog.NONE ? 0 : blobs.checksum(blob);
+                livePayloadWords -= blob == BlobLog.NONE ? 0 : blobs.next(blob) - blob;
+            }
             pointHash -= RowHash.ofPoint(
                     field(original, ID_HIGH), field(original, ID_LOW), field(latest, VERSION), checksum);
             return checksum;
@@ -540,6 +558,17 @@ public final class RowTable implements AutoCloseable {
             staleChecksumRows = rows.count();
             return 0;
         }
+    }
+
+    /** Returns whether the record of a row describes just its payload, so that replacing the row reads no blob. */
+    @HotPath
+    private boolean hasOnlyPayloadBlob(int row) {
+        for (StoredColumn column : files.columns()) {
+            if (column.dense() == null) {
+                return false;
+            }
+        }
+        return row >= staleChecksumRows;
     }
 
     /** Adds and drops columns to match the list. */

@@ -8,8 +8,6 @@ import org.agrona.IoUtil;
 
 /** The mapped files of one {@link SegmentLayout}. Single writer; readers must hold a pin. */
 final class SegmentFiles implements AutoCloseable {
-    /** Advice splits a mapping in two, which is not worthwhile for smaller files. */
-    private static final int MIN_RANDOM_ACCESS_BYTES = 1 << 19;
 
     private final Path directory;
     private final SegmentLayout layout;
@@ -88,10 +86,9 @@ final class SegmentFiles implements AutoCloseable {
 
     private void add(MappedFile file) {
         int index = files.length;
-        if (layout.holdsVectors() && file.bytes() >= MIN_RANDOM_ACCESS_BYTES) {
-            // A search needs a few scattered vectors. By default, each fault would read hundreds of their neighbors.
-            long vectors = layout.offset(index, 1);
-            NativeMemory.advise(file.address() + vectors, file.bytes() - vectors, NativeMemory.Advice.RANDOM);
+        // A search needs a few scattered values. By default, each fault would read hundreds of their neighbors.
+        if (layout.holdsValues()) {
+            NativeMemory.advise(file.address(), file.bytes(), NativeMemory.Advice.RANDOM);
         }
         long[] grownOrigins = Arrays.copyOf(origins, 2 * (index + 1));
         for (int array = 0; array < 2; array++) {

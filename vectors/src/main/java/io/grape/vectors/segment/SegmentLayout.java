@@ -22,6 +22,7 @@ record SegmentLayout(String name, int minCapacity, int maxCapacity, int firstWid
     private static final int EXTENTS_PER_SEGMENT = 4;
 
     private static final String VECTORS_PREFIX = "segment-";
+    private static final String BLOBS_NAME = "payload";
 
     private SegmentLayout(String name, StoreManifest.Sizes sizes, int maxCapacity, int firstWidth, int secondWidth) {
         this(
@@ -45,7 +46,7 @@ record SegmentLayout(String name, int minCapacity, int maxCapacity, int firstWid
     }
 
     static SegmentLayout ofBlobs(StoreManifest.Sizes sizes) {
-        return new SegmentLayout("payload", sizes, (int) (sizes.extentBytes() / Long.BYTES), Long.BYTES, 0);
+        return new SegmentLayout(BLOBS_NAME, sizes, (int) (sizes.extentBytes() / Long.BYTES), Long.BYTES, 0);
     }
 
     /** Checksums and vectors of a dense column. */
@@ -56,8 +57,9 @@ record SegmentLayout(String name, int minCapacity, int maxCapacity, int firstWid
         return new SegmentLayout(VECTORS_PREFIX + column.id(), sizes, capacity, Long.BYTES, stride);
     }
 
-    boolean holdsVectors() {
-        return name.startsWith(VECTORS_PREFIX);
+    /** Returns whether the files hold vectors or blobs, which need not fit in memory. */
+    boolean holdsValues() {
+        return name.startsWith(VECTORS_PREFIX) || name.equals(BLOBS_NAME);
     }
 
     String fileName(int index) {

@@ -11,6 +11,7 @@ import io.grape.model.stage.StageHit;
 import io.grape.query.filter.ValueRules;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.PrefetchingCursor;
 import io.grape.vectors.query.StoreView;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -45,10 +46,35 @@ final class HitReader {
                         columns.put(name, context.columnOf(context.schema().column(name))));
     }
 
-    StageHit read(RowRanker.Entry entry) {
+    /** Reads entry {@code i}. Call it in list order, because it prefetches the values of later entries. */
+    StageHit read(List<RowRanker.Entry> entries, int i) {
+        if (i % PrefetchingCursor.BATCH_ROWS == 0) {
+            List<RowRanker.Entry> batch =
+                    entries.subList(i, Math.min(entries.size(), i + PrefetchingCursor.BATCH_ROWS));
+            if (needsPayload()) {
+                prefetch(batch, Row.PAYLOAD);
+            }
+            columns.values().forEach(column -> prefetch(batch, column.id()));
+        }
+        return read(entries.get(i));
+    }
+
+    private void prefetch(List<RowRanker.Entry> entries, int columnId) {
+        for (RowRanker.Entry entry : entries) {
+            if (!context.view().prefetch(entry.row(), columnId)) {
+                return;
+            }
+        }
+    }
+
+    private boolean needsPayload() {
+        return selector.mode() != PayloadSelector.Mode.NONE || groupBy != null;
+    }
+
+    private StageHit read(RowRanker.Entry entry) {
         StoreView view = context.view();
-        boolean needsPayload = selector.mode() != PayloadSelector.Mode.NONE || groupBy != null;
-        byte[] json = needsPayload ? view.read(entry.row(), Row.PAYLOAD, stored).payload() : NO_PAYLOAD;
+        byte[] json =
+                needsPayload() ? view.read(entry.row(), Row.PAYLOAD, stored).payload() : NO_PAYLOAD;
         boolean isParsed = selector.mode() != PayloadSelector.Mode.ALL || groupBy != null;
         byte[] payload = switch (selector.mode()) {
             case ALL -> json;

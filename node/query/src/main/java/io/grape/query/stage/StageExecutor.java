@@ -171,7 +171,7 @@ public final class StageExecutor {
                 next = context.positionOf(entry.row(), scratch);
                 break;
             }
-            hits.add(reader.read(entry));
+            hits.add(reader.read(entries, hits.size()));
             addBytes(hits.getLast().sizeBytes());
         }
         return new StageResult.Points(hits, ranker.metric(), next, ranker.plan());
@@ -179,8 +179,9 @@ public final class StageExecutor {
 
     private StageResult grouped(GroupRanker ranker, HitReader reader) {
         List<StageHit> hits = new ArrayList<>();
-        for (RowRanker.Entry entry : ranker.rank()) {
-            hits.add(reader.read(entry));
+        List<RowRanker.Entry> entries = ranker.rank();
+        while (hits.size() < entries.size()) {
+            hits.add(reader.read(entries, hits.size()));
             addBytes(hits.getLast().sizeBytes());
         }
         return new StageResult.Points(hits, ranker.metric(), null, ranker.plan());

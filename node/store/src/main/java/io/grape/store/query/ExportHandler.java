@@ -22,6 +22,7 @@ import io.grape.store.request.ResponseSender;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.PrefetchingCursor;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;
@@ -151,7 +152,7 @@ final class ExportHandler implements ReadHandler {
         int end = putRows(
                 new ExportedRowsEncoder().wrapAndApplyHeader(frame, body, new MessageHeaderEncoder()),
                 view,
-                rows,
+                new PrefetchingCursor(view, rows, Row.ALL_VALUES),
                 maxBytes,
                 meter);
         if (end > context.maxReplyLength()) {

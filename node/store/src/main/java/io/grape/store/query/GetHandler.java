@@ -18,6 +18,7 @@ import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.PrefetchingCursor;
 import io.grape.vectors.query.StoreView;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -37,6 +38,7 @@ final class GetHandler implements ReadHandler {
     private final ResultReservation reservation;
     private final CollectionRead read;
     private final Row row = new Row();
+    private final int[] batch = new int[PrefetchingCursor.BATCH_ROWS];
     private ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
     private ExpandableArrayBuffer vectors = new ExpandableArrayBuffer();
     private ExpandableArrayBuffer payloads = new ExpandableArrayBuffer();
@@ -144,9 +146,10 @@ final class GetHandler implements ReadHandler {
         payloadsLength = 0;
         for (int i = 0, count = points.count(); i < count; i++) {
             shards.counters().recordRead(points.shard(i, shards));
-            int number = key == null
-                    ? view.find(request.idHigh(i), request.idLow(i))
-                    : KeyedRows.find(view, key, points.keyedId(i).id(), row);
+            if (i % batch.length == 0) {
+                findBatch(request, i, vector);
+            }
+            int number = batch[i % batch.length];
             entries.next().id().high(request.idHigh(i)).low(request.idLow(i));
             entries.version(ABSENT).payloadLength(0).hasVector(BooleanType.FALSE);
             if (number != StoreView.NO_ROW) {
@@ -158,6 +161,25 @@ final class GetHandler implements ReadHandler {
             reservation.growTo((long) vectorsLength + payloadsLength);
         }
         return ErrorCode.OK;
+    }
+
+    /** Finds the rows of the points from index {@code first}, and prefetches their selected values. */
+    @HotPath
+    private void findBatch(RequestView request, int first, @Nullable DenseVector vector) {
+        StoreView view = read.view();
+        StoredIds key = points.key();
+        boolean prefetchesVectors = true;
+        boolean prefetchesPayloads = get.withPayload() == BooleanType.TRUE;
+        for (int i = first; i < Math.min(points.count(), first + batch.length); i++) {
+            int number = key == null
+                    ? view.find(request.idHigh(i), request.idLow(i))
+                    : KeyedRows.find(view, key, points.keyedId(i).id(), row);
+            batch[i - first] = number;
+            prefetchesVectors = prefetchesVectors
+                    && vector != null
+                    && view.prefetch(number, vector.column().id());
+            prefetchesPayloads = prefetchesPayloads && view.prefetch(number, Row.PAYLOAD);
+        }
     }
 
     /** Reads only the selected values, so that damage to another one does not fail the request. */

@@ -90,6 +90,10 @@ final class SearchReplyWriter {
                 .ef(results.ef())
                 .exact(results.isExact() ? BooleanType.TRUE : BooleanType.FALSE)
                 .hitsCount(results.count());
+        boolean isOnDisk = withPayload || view.hasShardKeys();
+        for (int i = 0; i < results.count() && isOnDisk; i++) {
+            isOnDisk = view.prefetch(results.row(i), withPayload ? Row.PAYLOAD : Column.KEYED_ID.id());
+        }
         int payloadBytes = 0;
         for (int i = 0; i < results.count(); i++) {
             int row = results.row(i);
