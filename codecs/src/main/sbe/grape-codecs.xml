@@ -675,6 +675,7 @@
         <field name="requestId" id="8" type="int64" description="Incremented for each append to this peer in this term"/>
         <field name="readId" id="9" type="int64" description="ReadIndex confirmation round; echoed in the reply"/>
         <field name="storageId" id="15" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="replicatedIndex" id="16" type="int64" description="Last entry of the member that lags most and needs no snapshot; 0 if unknown"/>
         <group name="entries" id="10" dimensionType="groupSizeEncoding" description="Consecutive entries starting at prevLogIndex + 1">
             <field name="term" id="11" type="int64" description="Term of the entry"/>
             <field name="entryType" id="12" type="EntryType" description="Entry type"/>

@@ -75,6 +75,7 @@ import io.grape.store.recovery.ClusterIdentity;
 import io.grape.store.replica.CheckpointResources;
 import io.grape.store.replica.GroupCheckpoints;
 import io.grape.store.request.Replies;
+import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.store.state.StateMachine;
 import io.grape.transport.NodeTransport;
@@ -670,7 +671,11 @@ final class NodeBuilder {
         CheckpointSettings settings = config.journal().checkpoint();
         SnapshotSendLimiter sendLimits =
                 new SnapshotSendLimiter((long) settings.sendMibPerSecond() << 20, CheckpointSettings.SEND_STREAMS);
-        return new CheckpointResources(sendLimits, workload.pressure(), "grape-" + config.nodeId());
+        return new CheckpointResources(
+                sendLimits,
+                workload.pressure(),
+                LogRetention.Budget.of(telemetry.budget().disk()),
+                "grape-" + config.nodeId());
     }
 
     private NodeIdentity identity() {

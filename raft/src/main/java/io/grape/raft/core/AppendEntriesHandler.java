@@ -37,6 +37,7 @@ final class AppendEntriesHandler {
     void onAppend(AppendEntriesDecoder append, DirectBuffer message, long nowNs, RaftOutput out) {
         long prevLogIndex = append.prevLogIndex();
         int leader = append.sourceNodeId();
+        state.replicatedIndex = append.replicatedIndex();
         state.boundRepair(prevLogIndex, append.leaderCommit());
         if (!logMatches(prevLogIndex, append.prevLogTerm())) {
             rejectWithHint(prevLogIndex, append, out);

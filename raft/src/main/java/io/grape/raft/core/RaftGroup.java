@@ -423,6 +423,14 @@ public final class RaftGroup {
                 : Long.MAX_VALUE;
     }
 
+    /**
+     * Returns the last entry of the member that lags most and needs no snapshot, or 0 if that is unknown. Followers learn it
+     * from the leader's appends. It is a hint for log retention, on which safety does not depend.
+     */
+    public long replicatedIndex() {
+        return state.peers.count() == 0 ? state.log.lastIndex() : state.updateReplicatedIndex();
+    }
+
     /** Ends a batch. A leader queues appends to its peers without waiting for its own log to be synced. */
     @HotPath
     public void endOfBatch(long nowNs, RaftOutput out) {

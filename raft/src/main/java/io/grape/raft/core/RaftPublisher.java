@@ -99,6 +99,7 @@ final class RaftPublisher {
                 .prevLogIndex(prevLogIndex)
                 .prevLogTerm(log.termAt(prevLogIndex))
                 .leaderCommit(state.commitIndex)
+                .replicatedIndex(state.updateReplicatedIndex())
                 .requestId(requestId)
                 .readId(state.reads.currentRound())
                 .entriesCount(count);

@@ -7,6 +7,7 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.membership.MembershipHistory;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressField;
+import io.grape.raft.core.progress.ProgressState;
 import io.grape.raft.core.progress.ProgressTracker;
 import io.grape.raft.core.quorum.VoteTally;
 import io.grape.raft.core.read.ReadQueue;
@@ -44,6 +45,10 @@ final class RaftState {
     int votedFor;
     int leaderNodeId = RaftGroup.NO_NODE;
     long commitIndex;
+
+    /** See {@link RaftGroup#replicatedIndex}. */
+    long replicatedIndex;
+
     long durableIndex;
 
     /** Index of the no-op entry that this leader appended at the start of its term. */
@@ -427,5 +432,22 @@ final class RaftState {
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
         return z ^ (z >>> 31);
+    }
+
+    /** Returns {@link #replicatedIndex}, which a leader first derives from the progress of its peers. */
+    @HotPath
+    long updateReplicatedIndex() {
+        if (role == Role.LEADER) {
+            long lowest = log.lastIndex();
+            for (int i = 0; i < peers.count(); i++) {
+                Progress peer = peers.peer(i);
+                if (peer.state() != ProgressState.SNAPSHOT) {
+                    // The match index is unknown after an election or a restart of the peer.
+                    lowest = Math.min(lowest, peer.match() == 0 ? replicatedIndex : peer.match());
+                }
+            }
+            replicatedIndex = lowest;
+        }
+        return replicatedIndex;
     }
 }

@@ -4,6 +4,7 @@ import io.grape.platform.CpuAffinity;
 import io.grape.platform.RateLimiter;
 import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.OnDemandPool;
+import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotBlockCache;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class CheckpointResources implements AutoCloseable {
             new RateLimiter(VERIFIED_BYTES_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(250));
     private final SnapshotSendLimiter sendLimiter;
     private final ClientPressure pressure;
+    private final LogRetention.Budget retention;
     private final Map<Integer, SnapshotBlockCache> blockCaches = new ConcurrentHashMap<>();
     private final ExecutorService writers;
     private final ExecutorService verifiers;
@@ -37,15 +39,22 @@ public final class CheckpointResources implements AutoCloseable {
     /**
      * @param sendLimiter node-wide limits on sending snapshots
      * @param pressure slows checkpoints and compaction
+     * @param retention limits the log that is kept for missing replicas
      * @param name prefix for thread names
      */
-    public CheckpointResources(SnapshotSendLimiter sendLimiter, ClientPressure pressure, String name) {
+    public CheckpointResources(
+            SnapshotSendLimiter sendLimiter, ClientPressure pressure, LogRetention.Budget retention, String name) {
         this.sendLimiter = sendLimiter;
         this.pressure = pressure;
+        this.retention = retention;
 
         // Keep these threads alive, because starting one would block the apply thread that submits the task.
         this.writers = Executors.newFixedThreadPool(CONCURRENCY, CpuAffinity.unboundThreads(name + "-checkpoints"));
         this.verifiers = OnDemandPool.create(CONCURRENCY, name + "-verifier");
+    }
+
+    LogRetention.Budget retention() {
+        return retention;
     }
 
     ClientPressure pressure() {

@@ -29,6 +29,7 @@ import io.grape.store.recovery.CheckpointRecovery;
 import io.grape.store.snapshot.ApplyBarrier;
 import io.grape.store.snapshot.GroupSnapshots;
 import io.grape.store.snapshot.IndexExporter;
+import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotLoader;
 import io.grape.store.snapshot.SnapshotReceiver;
 import io.grape.store.snapshot.SnapshotWorker;
@@ -72,6 +73,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     private final CheckpointVerifier verifier;
     private final SnapshotWorker worker;
     private final SnapshotReceiver receiver;
+    private final LogRetention retention;
     private final GroupSnapshots snapshots;
     private final MembershipTracker members;
     private final Lock verificationLock = new ReentrantLock();
@@ -153,6 +155,7 @@ public final class GroupCheckpoints implements AutoCloseable {
         setup.machine().quarantine().setListener(this::onQuarantined);
         IndexExporter exporter = new IndexExporter(setup.machine(), directory);
         exporter.deleteCopies();
+        retention = newRetention(setup);
         snapshots = new GroupSnapshots(
                 checkpointer,
                 receiver,
@@ -162,7 +165,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 exporter,
                 setup.shared().sendLimiter(),
                 setup.shared().blockCache(setup.journal().config().pipelineId()),
-                setup.policy().trailing(),
+                retention,
                 setup.machine().quarantine(),
                 setup.stepListener());
         members = new MembershipTracker(
@@ -171,6 +174,13 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.journal().config().nodeId(),
                 setup.log().groupId());
         trackDamage();
+    }
+
+    private static LogRetention newRetention(Setup setup) {
+        return new LogRetention(
+                setup.policy().trailing(),
+                setup.machine().stores(),
+                setup.shared().retention());
     }
 
     private void trackDamage() {
@@ -369,6 +379,7 @@ public final class GroupCheckpoints implements AutoCloseable {
         checkpointer.close();
         retiredStores.awaitAll();
         snapshots.closeStream();
+        retention.release();
         worker.close();
         receiver.close();
         try {

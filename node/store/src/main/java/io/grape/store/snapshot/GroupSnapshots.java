@@ -8,7 +8,6 @@ import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.store.checkpoint.Checkpoint;
 import io.grape.store.checkpoint.CheckpointDirectory;
-import io.grape.store.checkpoint.CheckpointPolicy;
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.Checkpointer;
 import io.grape.store.storage.Quarantine;
@@ -41,7 +40,7 @@ public final class GroupSnapshots implements SnapshotStore {
     private final SnapshotSendLimiter sendLimiter;
     private final SnapshotBlockCache blockCache;
 
-    private final CheckpointPolicy.Trailing trailing;
+    private final LogRetention retention;
     private final Quarantine quarantine;
     private final CheckpointStep.Listener stepListener;
     private @Nullable Checkpoint visible;
@@ -70,7 +69,7 @@ public final class GroupSnapshots implements SnapshotStore {
             IndexExporter exporter,
             SnapshotSendLimiter sendLimiter,
             SnapshotBlockCache blockCache,
-            CheckpointPolicy.Trailing trailing,
+            LogRetention retention,
             Quarantine quarantine,
             CheckpointStep.Listener stepListener) {
         this.checkpointer = checkpointer;
@@ -82,7 +81,7 @@ public final class GroupSnapshots implements SnapshotStore {
         this.sendLimiter = sendLimiter;
         this.blockCache = blockCache;
 
-        this.trailing = trailing;
+        this.retention = retention;
         this.quarantine = quarantine;
         this.stepListener = stepListener;
         this.visible = checkpointer.newest();
@@ -109,6 +108,11 @@ public final class GroupSnapshots implements SnapshotStore {
             LOG.warn("Snapshot waits until the damaged points are overwritten or deleted: group={}", groupId);
             isDamaged = true;
             streaming = false;
+        }
+        if (hasCapacity && retention.isOutdated(group)) {
+            // A transfer needs only the entries after the visible checkpoint.
+            lastCompactedCheckpoint = RaftLog.NULL_INDEX;
+            return compact(group, journal, log, nowNs);
         }
         if (!isDamaged && group.streamedSnapshotIndex(nowNs) != Long.MAX_VALUE) {
             lastStreamedNs = nowNs;
@@ -163,10 +167,9 @@ public final class GroupSnapshots implements SnapshotStore {
         }
     }
 
-    /** Compacts the log, retaining trailing entries for slightly lagging followers. */
+    /** Compacts the log, as far as {@link LogRetention} allows. */
     private int compact(RaftGroup group, Journal journal, GroupLog log, long nowNs) {
-        long byCount = index() - trailing.entries();
-        long compactTo = Math.max(byCount, journal.firstWithin(log, trailing.journalBytes(), index()) - 1);
+        long compactTo = retention.decide(group, journal, log, index());
         if (compactTo < log.firstIndex()) {
             lastCompactedCheckpoint = index();
             return 0;

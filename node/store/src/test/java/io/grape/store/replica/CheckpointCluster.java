@@ -7,12 +7,14 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Wait;
 import io.grape.raft.core.Role;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.catalog.Collection;
 import io.grape.store.checkpoint.CheckpointFiles;
 import io.grape.store.checkpoint.CheckpointPolicy;
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.store.request.Requests;
+import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.collection.IndexConfig;
@@ -43,6 +45,7 @@ public final class CheckpointCluster implements AutoCloseable {
     private CheckpointPolicy policy;
     private CheckpointFiles files = new PlatformCheckpointFiles();
     private SnapshotSendLimiter sendLimiter = new SnapshotSendLimiter(1L << 40, 2);
+    private LogRetention.Budget retention = LogRetention.Budget.of(DiskSpaceMonitor.UNLIMITED);
     private IndexConfig index = IndexConfig.disabled();
     private Runnable beforeStep = () -> {};
     private final int segmentRows;
@@ -76,6 +79,14 @@ public final class CheckpointCluster implements AutoCloseable {
 
     void policy(CheckpointPolicy value) {
         policy = value;
+    }
+
+    void retention(LogRetention.Budget value) {
+        retention = value;
+    }
+
+    LogRetention.Budget retention() {
+        return retention;
     }
 
     void index(IndexConfig value) {

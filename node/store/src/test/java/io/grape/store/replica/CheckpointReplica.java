@@ -80,8 +80,9 @@ public final class CheckpointReplica implements AutoCloseable {
     CheckpointReplica(int nodeId, Config replicaConfig, CheckpointFiles files, CheckpointStep.Listener stepListener) {
         this.nodeId = nodeId;
         this.indexConfig = replicaConfig.cluster().index();
-        this.shared =
-                new CheckpointResources(replicaConfig.cluster().sendLimiter(), new ClientPressure(), "test-" + nodeId);
+        CheckpointCluster cluster = replicaConfig.cluster();
+        shared = new CheckpointResources(
+                cluster.sendLimiter(), new ClientPressure(), cluster.retention(), "test-" + nodeId);
         Path directory = replicaConfig.directory();
         journal = openJournal(nodeId, replicaConfig);
         DataStateMachine state = TestMachines.data(

@@ -3,13 +3,19 @@ package io.grape.store.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.store.capacity.ClientPressure;
+import io.grape.store.capacity.DiskSpaceMonitor;
+import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import org.junit.jupiter.api.Test;
 
 class CheckpointResourcesTest {
     @Test
     void groupsTogetherVerifySixteenMibPerSecond() {
-        try (var shared = new CheckpointResources(new SnapshotSendLimiter(1, 1), new ClientPressure(), "test")) {
+        try (var shared = new CheckpointResources(
+                new SnapshotSendLimiter(1, 1),
+                new ClientPressure(),
+                LogRetention.Budget.of(DiskSpaceMonitor.UNLIMITED),
+                "test")) {
             long[] resumeNs = new long[CheckpointResources.CONCURRENCY];
             int blocks = 0;
             for (int group = 0; resumeNs[group] < 10_000_000_000L; group = ++blocks % resumeNs.length) {

@@ -9,10 +9,12 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.store.capacity.ClientPressure;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.checkpoint.Checkpoint;
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.GroupDirectories;
 import io.grape.store.recovery.StoredCheckpoints;
+import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.store.testing.EmptyStore;
 import io.grape.store.testing.TestMachines;
@@ -79,7 +81,11 @@ class CorruptEntryTest {
                 journal.group(1),
                 Membership.ofVoters(List.of(1)),
                 CheckpointCluster.checkpointEvery(100, 0),
-                new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), new ClientPressure(), "test"),
+                new CheckpointResources(
+                        new SnapshotSendLimiter(1 << 20, 1),
+                        new ClientPressure(),
+                        LogRetention.Budget.of(DiskSpaceMonitor.UNLIMITED),
+                        "test"),
                 false,
                 System::nanoTime,
                 _ -> {},

@@ -12,7 +12,9 @@ import io.grape.raft.journal.JournalConfig;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.capacity.ClientPressure;
+import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.checkpoint.GroupDirectories;
+import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotSendLimiter;
 import io.grape.store.testing.EmptyStore;
 import io.grape.store.testing.TestMachines;
@@ -129,7 +131,11 @@ class MissingLogCheckTest {
                 journal.group(groupId),
                 Membership.ofVoters(initialMembers),
                 CheckpointCluster.checkpointEvery(100, 0),
-                new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), new ClientPressure(), "test"),
+                new CheckpointResources(
+                        new SnapshotSendLimiter(1 << 20, 1),
+                        new ClientPressure(),
+                        LogRetention.Budget.of(DiskSpaceMonitor.UNLIMITED),
+                        "test"),
                 true,
                 System::nanoTime,
                 thrown -> {},
