@@ -16,6 +16,7 @@ public final class RowPosition {
     /** The section of the key records, which are ordered by prefix alone. No prefix has this value. */
     public static final long KEY_RECORDS = 1;
 
+    private static final int FRACTION_BITS = 40;
     private static final long PREFIX_MASK = -1L << 10;
     private static final long UUID_KIND = 2L << Byte.SIZE;
 
@@ -68,6 +69,18 @@ public final class RowPosition {
                 scratch.buffer().getLong(offset, ByteOrder.BIG_ENDIAN),
                 scratch.buffer().getLong(offset + Long.BYTES, ByteOrder.BIG_ENDIAN),
                 prefix);
+    }
+
+    /**
+     * Returns the id as a 48-bit floating-point number, which never decreases as the id increases. It keeps up to 41 leading
+     * significant bits, so it distinguishes small integers as well as hashes, timestamps and random UUIDs.
+     */
+    public long roundedId() {
+        long leading = idHigh == 0 ? idLow : idHigh;
+        int zeros = Long.numberOfLeadingZeros(leading);
+        long exponent = (idHigh == 0 ? Long.SIZE : 2L * Long.SIZE) - zeros;
+        long fraction = leading << zeros << 1;
+        return exponent << FRACTION_BITS | fraction >>> (Long.SIZE - FRACTION_BITS);
     }
 
     /** Returns the section. */

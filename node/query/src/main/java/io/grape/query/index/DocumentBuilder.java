@@ -27,6 +27,7 @@ import org.apache.lucene.document.Field;
 import org.apache.lucene.document.FieldType;
 import org.apache.lucene.document.FloatPoint;
 import org.apache.lucene.document.IntPoint;
+import org.apache.lucene.document.KeywordField;
 import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.index.IndexOptions;
@@ -41,12 +42,13 @@ import tools.jackson.databind.JsonNode;
  * Converts rows to Lucene documents. Not thread-safe.
  *
  * <table>
- * <caption>Document format, version 2</caption>
+ * <caption>Document format, version 3</caption>
  * <tr><th>Field</th><th>Content</th></tr>
  * <tr><td>{@code row}</td><td>Row number, as a point and as a doc value</td></tr>
  * <tr><td>{@code fingerprint}</td><td>Doc value; see {@link #fingerprint}</td></tr>
  * <tr><td>{@code flags}</td><td>A term for each {@link Flag} of each field</td></tr>
- * <tr><td>One per payload index</td><td>Distinct terms, {@link NumberKey} points, or (lat, lon) double points</td></tr>
+ * <tr><td>One per payload index</td><td>Distinct terms, {@link OrderKey} points, or (lat, lon) double points. For facets,
+ * keywords, UUIDs, integers and booleans are both terms and doc values</td></tr>
  * <tr><td>Per {@link SparseField}</td><td>A term per index, with the weight as its frequency; the largest weight as a point</td></tr>
  * </table>
  */
@@ -60,7 +62,7 @@ final class DocumentBuilder {
      */
     private static final int MAX_VALUES = 1 << 16;
 
-    private static final int FORMAT_VERSION = 2;
+    private static final int FORMAT_VERSION = 3;
     private static final FieldType TOKENS = streamType(IndexOptions.DOCS);
     private static final FieldType WEIGHTS = streamType(IndexOptions.DOCS_AND_CUSTOM_FREQS);
 
@@ -72,6 +74,7 @@ final class DocumentBuilder {
     private final List<IndexableField> document = new ArrayList<>();
     private final Row stored = new Row();
     private int remainingValues;
+    private long roundedId;
 
     DocumentBuilder(IndexLayout layout) {
         this.layout = layout;
@@ -93,6 +96,7 @@ final class DocumentBuilder {
     List<IndexableField> build(StoreView view, int row) {
         document.clear();
         remainingValues = MAX_VALUES;
+        roundedId = OrderKey.roundedId(view, row, stored);
         document.add(new IntPoint(ROW, row));
         document.add(new NumericDocValuesField(ROW, row));
         document.add(new NumericDocValuesField(FINGERPRINT, fingerprint(view, row)));
@@ -124,7 +128,7 @@ final class DocumentBuilder {
                     || (field.type() == IndexType.UUID && element.isString() && value == null);
         }
         recheck |= distinct.size() > remainingValues
-                || !(field.type() == IndexType.TEXT ? addTokens(field, distinct) : addValues(field.name(), distinct));
+                || !(field.type() == IndexType.TEXT ? addTokens(field, distinct) : addValues(field, distinct));
         addFlag(field.name(), Flag.RECHECK, recheck);
         addFlag(field.name(), Flag.RESPELLED, respelled);
         addFlag(field.name(), Flag.MISSING, distinct.isEmpty());
@@ -135,21 +139,27 @@ final class DocumentBuilder {
     }
 
     /** Returns false if a value had to be omitted. */
-    private boolean addValues(String name, Set<Object> values) {
+    private boolean addValues(IndexedField field, Set<Object> values) {
+        String name = field.name();
         remainingValues -= values.size();
         boolean complete = true;
         for (Object value : values) {
             switch (value) {
-                case Number number
-                when NumberKey.of(number).isExact() ->
-                    document.add(new BinaryPoint(name, NumberKey.of(number).pack()));
+                case Number number when NumberKey.of(number).isExact() -> addNumber(field, NumberKey.of(number));
                 case GeoPoint point -> document.add(new DoublePoint(name, point.lat(), point.lon()));
                 case String text
-                when IndexedField.isTerm(text) -> document.add(new StringField(name, text, Field.Store.NO));
+                when IndexedField.isTerm(text) -> document.add(new KeywordField(name, text, Field.Store.NO));
                 default -> complete = false;
             }
         }
         return complete;
+    }
+
+    private void addNumber(IndexedField field, NumberKey key) {
+        document.add(new BinaryPoint(field.name(), new OrderKey(key, roundedId).pack()));
+        if (field.type() == IndexType.INTEGER || field.type() == IndexType.BOOL) {
+            document.add(new KeywordField(field.name(), new BytesRef(key.pack()), Field.Store.NO));
+        }
     }
 
     /** Returns false if a token had to be omitted. */

@@ -67,7 +67,7 @@ record FieldPostings(IndexView view, String name) {
         return points((min, max) -> {
             int found = Arrays.binarySearch(sorted, key(min));
             int ceiling = found < 0 ? -found - 1 : found;
-            return relation(ceiling < sorted.length && sorted[ceiling].isAtMost(key(max)), Arrays.equals(min, max));
+            return relation(ceiling < sorted.length && sorted[ceiling].isAtMost(key(max)), key(min).equals(key(max)));
         });
     }
 

@@ -6,17 +6,13 @@ import io.grape.model.filter.Bounds;
 import io.grape.model.schema.IndexType;
 import io.grape.query.filter.PayloadReader;
 import io.grape.vectors.model.DamagedPointException;
-import io.grape.vectors.query.StoreView;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
-import org.apache.lucene.index.PointValues;
-import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -34,30 +30,15 @@ final class FieldScan {
     private final RoaringBitmap fromIndex;
     private final RoaringBitmap fromPayloads;
 
-    /** Receives the keys of the documents in a leaf of a BKD tree. */
-    @FunctionalInterface
-    private interface KeyVisitor extends PointValues.IntersectVisitor {
-        @Override
-        default void visit(int doc) {
-            throw new AssertionError("every cell crosses the query");
-        }
-
-        @Override
-        void visit(int doc, byte[] key) throws IOException;
-
-        @Override
-        default PointValues.Relation compare(byte[] min, byte[] max) {
-            return PointValues.Relation.CELL_CROSSES_QUERY;
-        }
-    }
-
     private FieldScan(IndexView view, IndexedField field, RowSelection selection, RoaringBitmap usable) {
         RoaringBitmap candidates = selection.candidates();
         this.view = view;
         this.field = field;
         this.selection = selection;
         this.fromIndex = RoaringBitmap.and(candidates, usable);
-        this.fromPayloads = RoaringBitmap.andNot(candidates, fromIndex);
+        // Without a filter, the candidates include every row that was ever deleted.
+        RoaringBitmap possiblyLive = RoaringBitmap.or(view.indexedRows(), view.staleRows());
+        this.fromPayloads = RoaringBitmap.and(candidates, RoaringBitmap.andNot(possiblyLive, usable));
     }
 
     static FieldScan open(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
@@ -107,23 +88,21 @@ final class FieldScan {
         ObjLongConsumer<Object> add = (value, count) ->
                 counts.add(field.type() == IndexType.BOOL ? Boolean.valueOf(value.equals(1L)) : value, count);
         RoaringBitmap rows = selection.isAll() ? fromIndex : RoaringBitmap.and(fromIndex, selection.rows());
-        for (IndexSegment segment : segments()) {
-            TermsEnum terms = segment.terms(field.name());
-            while (terms.next() != null) {
-                int count = segment.count(terms, rows, view.meter());
-                if (count > 0) {
-                    add.accept(terms.term().utf8ToString(), count);
-                }
+        if (!rows.isEmpty()) {
+            RoaringBitmap excluded = RoaringBitmap.andNot(view.indexedRows(), rows);
+            for (IndexSegment segment : view.segments()) {
+                segment.countTerms(
+                        field.name(), rows, excluded, view.meter(), (term, count) -> add.accept(valueOf(term), count));
             }
-            IndexSegment.RowLookup lookup = segment.rowLookup();
-            visitKeys(segment, false, _ -> true, (doc, key) -> {
-                if (rows.contains(lookup.row(doc))) {
-                    add.accept(FieldPostings.key(key).number(), 1);
-                }
-            });
         }
         readPayloads((_, values) -> values.forEach(value -> add.accept(value, 1)));
         return counts;
+    }
+
+    private Object valueOf(BytesRef term) {
+        return field.hasKeywords()
+                ? term.utf8ToString()
+                : NumberKey.unpack(BytesRef.deepCopyOf(term).bytes).number();
     }
 
     List<OrderedRow> first(int limit, boolean descending, @Nullable Number start) throws IOException {
@@ -136,26 +115,12 @@ final class FieldScan {
                 .map(IndexedField::number)
                 .filter(value -> bounds.contains(value, Scalars::compareNumbers))
                 .forEach(value -> top.offer(row, NumberKey.of(value).rounded(), value, _ -> true)));
-        Predicate<KeyRange> competitive = cell -> range.intersects(cell.min(), cell.max())
-                && top.isCompetitive((descending ? cell.max() : cell.min()).rounded());
-        // Values such as timestamps grow with the row number, so this order prunes the most.
-        for (IndexSegment segment : descending ? segments().reversed() : segments()) {
-            IndexSegment.RowLookup lookup = segment.rowLookup();
-            visitKeys(segment, descending, competitive, (doc, packed) -> {
-                NumberKey key = FieldPostings.key(packed);
-                int row = competitive.test(new KeyRange(key, key)) ? lookup.row(doc) : StoreView.NO_ROW;
-                if (fromIndex.contains(row)) {
-                    top.offer(row, key.rounded(), key.number(), selection);
-                }
-            });
+        if (!fromIndex.isEmpty()) {
+            new OrderedSearch(view, range, descending, top).run(field.name(), fromIndex, selection);
         }
         return top.bestFirst()
                 .map(entry -> new OrderedRow(entry.row(), field.orderValue(entry.value())))
                 .toList();
-    }
-
-    private List<IndexSegment> segments() {
-        return fromIndex.isEmpty() ? List.of() : view.segments();
     }
 
     private void readPayloads(BiConsumer<Integer, Set<Object>> action) {
@@ -165,35 +130,5 @@ final class FieldScan {
                 action.accept(row, field.values(payloads.read(view.store(), row, view.meter())));
             }
         });
-    }
-
-    private void visitKeys(IndexSegment segment, boolean descending, Predicate<KeyRange> wanted, KeyVisitor visitor)
-            throws IOException {
-        PointValues points = segment.reader().getPointValues(field.name());
-        if (points != null) {
-            visitLeaves(points.getPointTree(), descending, wanted, visitor);
-        }
-    }
-
-    /** Visits the wanted leaves below a node in key order, and leaves the cursor at an unspecified position. */
-    private void visitLeaves(
-            PointValues.PointTree node, boolean descending, Predicate<KeyRange> wanted, KeyVisitor visitor)
-            throws IOException {
-        if (!wanted.test(new KeyRange(
-                FieldPostings.key(node.getMinPackedValue()), FieldPostings.key(node.getMaxPackedValue())))) {
-            return;
-        }
-        if (!node.moveToChild()) {
-            view.meter().charge(IndexSegment.SEEK_COST + node.size() * IndexSegment.DOCUMENT_COST);
-            node.visitDocValues(visitor);
-            return;
-        }
-        List<PointValues.PointTree> children = new ArrayList<>();
-        do {
-            children.add(node.clone());
-        } while (node.moveToSibling());
-        for (PointValues.PointTree child : descending ? children.reversed() : children) {
-            visitLeaves(child, descending, wanted, visitor);
-        }
     }
 }

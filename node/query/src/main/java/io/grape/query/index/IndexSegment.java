@@ -4,18 +4,22 @@ import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.PostingsEnum;
+import org.apache.lucene.index.SortedSetDocValues;
 import org.apache.lucene.index.Terms;
 import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.Scorer;
+import org.apache.lucene.util.BitSetIterator;
 import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -33,6 +37,12 @@ record IndexSegment(LeafReader reader, int firstRow) {
     static final int SEEK_COST = 4096;
 
     private static final int CHARGE_INTERVAL = 1024;
+
+    /** Subtracting a document costs about as much as counting this many postings. */
+    private static final int POSTINGS_PER_SUBTRACTION = 4;
+
+    /** Bounds the memory of a subtraction. With more terms, enumerating them dominates anyway. */
+    private static final int MAX_SUBTRACTED_TERMS = 1 << 20;
 
     /** Maps documents, in any order, to rows. Not thread-safe. */
     final class RowLookup {
@@ -137,5 +147,50 @@ record IndexSegment(LeafReader reader, int firstRow) {
         int[] count = {0};
         forEachRow(term.postings(null, PostingsEnum.NONE), meter, row -> count[0] += rows.contains(row) ? 1 : 0);
         return count[0];
+    }
+
+    /**
+     * Reports each term of a field with doc values that some of {@code rows} have, and their number. If few documents are left out,
+     * it subtracts their values from the document frequencies, and reads no postings.
+     *
+     * @param excluded the indexed rows that are not in {@code rows}
+     */
+    void countTerms(
+            String field, RoaringBitmap rows, RoaringBitmap excluded, WorkMeter meter, ObjIntConsumer<BytesRef> counts)
+            throws IOException {
+        SortedSetDocValues values = DocValues.getSortedSet(reader, field);
+        // The ordinals of the doc values are positions among the terms only if both have the same set.
+        boolean subtracts =
+                values.getValueCount() == Terms.getTerms(reader, field).size()
+                        && values.getValueCount() <= MAX_SUBTRACTED_TERMS
+                        && !excluded.cardinalityExceeds(reader.maxDoc() / POSTINGS_PER_SUBTRACTION);
+        int[] surplus = subtracts ? countOtherDocs(values, liveDocsExcept(excluded), meter) : null;
+        TermsEnum terms = terms(field);
+        for (int ordinal = 0; terms.next() != null; ordinal++) {
+            int count = surplus == null ? count(terms, rows, meter) : terms.docFreq() - surplus[ordinal];
+            meter.charge(surplus == null ? 0 : SEEK_COST);
+            if (count > 0) {
+                counts.accept(terms.term(), count);
+            }
+        }
+    }
+
+    /** Counts, by ordinal, the values of the documents that are not in {@code docs}, which it overwrites. Null stands for all. */
+    private static int[] countOtherDocs(SortedSetDocValues values, @Nullable FixedBitSet docs, WorkMeter meter)
+            throws IOException {
+        int[] counts = new int[(int) values.getValueCount()];
+        if (docs == null) {
+            return counts;
+        }
+        docs.flip(0, docs.length());
+        DocIdSetIterator others = new BitSetIterator(docs, 0);
+        while (others.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+            int valueCount = values.advanceExact(others.docID()) ? values.docValueCount() : 0;
+            meter.charge((long) Math.max(1, valueCount) * DOCUMENT_COST);
+            for (int i = 0; i < valueCount; i++) {
+                counts[(int) values.nextOrd()]++;
+            }
+        }
+        return counts;
     }
 }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the entries with the best keys, and breaks ties by ascending id. Not thread-safe. */
 final class TopRows {
@@ -34,10 +35,16 @@ final class TopRows {
         return worstFirst.size() < limit || (worst != null && (descending ? key >= worst.key() : key <= worst.key()));
     }
 
+    /** Returns the worst entry that is kept, or null while there is room for any entry. */
+    @Nullable
+    Entry worst() {
+        return worstFirst.size() < limit ? null : worstFirst.peek();
+    }
+
     /** Returns the worst key that is kept, or {@code fallback} while there is room for any entry. */
     long worstKeyOr(long fallback) {
-        Entry worst = worstFirst.peek();
-        return worst == null || worstFirst.size() < limit ? fallback : worst.key();
+        Entry worst = worst();
+        return worst == null ? fallback : worst.key();
     }
 
     /** Offers an entry. The row is tested last, because the test may have to parse its payload. */
