@@ -285,6 +285,7 @@
         <field name="clientId" id="2" type="int64" description="Unique id chosen by the client and kept across reconnects"/>
         <field name="protocolVersion" id="3" type="int32" description="Client's schema version"/>
         <field name="isShared" id="7" type="BooleanType" description="Asks for a session without rights, on which each request has its own API key"/>
+        <field name="unorderedWrites" id="8" type="BooleanType" description="Lets later writes overtake a write by filter during a long scan"/>
         <data name="credentials" id="6" type="varDataEncoding" description="API key; empty if there is none"/>
     </sbe:message>
     <sbe:message name="SessionEvent" id="2" description="Reports a session state change and the cluster's members">
@@ -509,6 +510,7 @@
         <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
         <data name="shards" id="13" type="varDataEncoding" description="Bit set of the target shards, lowest bit first; the group must own them all"/>
         <data name="operations" id="14" type="varDataEncoding" description="Update body; see docs/reference/storage-formats.md"/>
+        <data name="candidates" id="15" type="varDataEncoding" description="Set by the leader: the points that matched the filters; must be empty in a request"/>
     </sbe:message>
 
     <sbe:message name="UpdateReply" id="231" description="Confirms that an Update is committed and applied">

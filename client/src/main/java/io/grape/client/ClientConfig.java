@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param attemptTimeout initial time to wait for a response before resending a request
  * @param maxInFlight number of request slots, 1 to {@value #MAX_IN_FLIGHT_LIMIT}
  * @param bulkLoad whether writes are exempt from indexing back-pressure
+ * @param unorderedWrites whether later writes may overtake a slow write by filter
  * @param pinned whether to use only the first endpoint and ignore leader redirects
  * @param idleStrategy idle strategy of the polling thread: {@code backoff}, {@code yield}, {@code sleep} or
  *     {@code busy-spin}
@@ -52,6 +53,7 @@ public record ClientConfig(
         Duration attemptTimeout,
         int maxInFlight,
         boolean bulkLoad,
+        boolean unorderedWrites,
         boolean pinned,
         String idleStrategy,
         byte[] credentials) {
@@ -147,6 +149,7 @@ public record ClientConfig(
         builder.attemptTimeout = attemptTimeout;
         builder.maxInFlight = maxInFlight;
         builder.bulkLoad = bulkLoad;
+        builder.unorderedWrites = unorderedWrites;
         builder.pinned = pinned;
         builder.idleStrategy = idleStrategy;
         builder.credentials = credentials;
@@ -165,6 +168,7 @@ public record ClientConfig(
         private Duration attemptTimeout = Duration.ofSeconds(1);
         private int maxInFlight = 64;
         private boolean bulkLoad;
+        private boolean unorderedWrites;
         private boolean pinned;
         private String idleStrategy = "backoff";
         private byte[] credentials = new byte[0];
@@ -323,6 +327,15 @@ public record ClientConfig(
         }
 
         /**
+         * Lets later writes overtake a write by filter while the leader scans for its points. This suits a client that
+         * serves independent callers. Off by default.
+         */
+        public Builder unorderedWrites(boolean value) {
+            unorderedWrites = value;
+            return this;
+        }
+
+        /**
          * Sets how the polling thread waits for work, which trades CPU usage against latency.
          *
          * @param value {@code backoff} (the default), {@code yield}, {@code sleep} or {@code busy-spin}
@@ -363,6 +376,7 @@ public record ClientConfig(
                     attemptTimeout,
                     maxInFlight,
                     bulkLoad,
+                    unorderedWrites,
                     pinned,
                     idleStrategy,
                     credentials);

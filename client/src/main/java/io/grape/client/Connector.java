@@ -54,7 +54,8 @@ final class Connector {
                 config.maxInFlight(),
                 config.pinned(),
                 config.credentials(),
-                isShared);
+                isShared,
+                config.unorderedWrites());
         WakeableIdleStrategy poller = handle.pollerIdle(idle);
         ClientCore core = new ClientCore(session, network, System::nanoTime, poller, random.nextLong());
         // A ping that is late by the attempt timeout would end its session.

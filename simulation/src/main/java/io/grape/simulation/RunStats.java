@@ -19,6 +19,8 @@ package io.grape.simulation;
  * @param replicaMoves replica moves completed
  * @param verifiedEdits edits of documents that reads found and checked
  * @param atomicReads reads that were checked for parts of atomic writes
+ * @param candidateWrites times that a replica applied a write by filter from its candidates
+ * @param scannedWrites times that a replica applied one by a scan
  */
 public record RunStats(
         long steps,
@@ -36,9 +38,11 @@ public record RunStats(
         long triggeredFaults,
         long replicaMoves,
         long verifiedEdits,
-        long atomicReads) {
+        long atomicReads,
+        long candidateWrites,
+        long scannedWrites) {
     /** Statistics with all counters at zero. */
-    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** Returns the sum of these statistics and {@code other}. */
     public RunStats plus(RunStats other) {
@@ -58,6 +62,8 @@ public record RunStats(
                 triggeredFaults + other.triggeredFaults,
                 replicaMoves + other.replicaMoves,
                 verifiedEdits + other.verifiedEdits,
-                atomicReads + other.atomicReads);
+                atomicReads + other.atomicReads,
+                candidateWrites + other.candidateWrites,
+                scannedWrites + other.scannedWrites);
     }
 }

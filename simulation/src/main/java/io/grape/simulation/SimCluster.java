@@ -541,6 +541,8 @@ final class SimCluster implements AutoCloseable {
                 migrations.triggeredFaults() + placement.triggeredFaults() + damage.injected(),
                 placement.completedMoves(),
                 documents.verifiedEdits(),
-                atomicHistories.stream().mapToLong(AtomicHistory::verifiedReads).sum());
+                atomicHistories.stream().mapToLong(AtomicHistory::verifiedReads).sum(),
+                checker.candidateWrites(),
+                checker.scannedWrites());
     }
 }

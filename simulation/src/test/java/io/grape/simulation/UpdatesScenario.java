@@ -49,6 +49,17 @@ class UpdatesScenario {
     }
 
     @Test
+    void candidatesAndScansGiveTheSameOutcomes() {
+        RunResult run = new Simulation(MIGRATING).run(1);
+
+        assertThat(run.violation()).isNull();
+        assertThat(run.stats().scannedWrites())
+                .isPositive()
+                .isLessThan(run.stats().candidateWrites());
+        assertDetected(MIGRATING.with(Defect.STALE_CANDIDATES), Violation.Invariant.STATE_MACHINE_SAFETY, "");
+    }
+
+    @Test
     void lostIncrementIsDetected() {
         assertDetected(MIGRATING.with(Defect.RESEND_LOSES_INCREMENT), "should have produced");
     }

@@ -90,7 +90,8 @@ public final class ConformanceKit {
                     .correlationId(1)
                     .clientId(CLIENT)
                     .protocolVersion(SessionConnectEncoder.SCHEMA_VERSION)
-                    .isShared(BooleanType.FALSE);
+                    .isShared(BooleanType.FALSE)
+                    .unorderedWrites(BooleanType.FALSE);
             connect.putCredentials(new byte[0], 0, 0);
             return connect.limit();
         });

@@ -46,6 +46,11 @@ public final class BatchHeap {
         return heap.bytes;
     }
 
+    /** Returns the estimate so far. */
+    public long bytes() {
+        return bytes;
+    }
+
     /** Adds to the estimate; throws {@link GrapeException} with {@code WRITE_TOO_EXPENSIVE} if it exceeds the limit. */
     public void add(long addedBytes) {
         bytes += addedBytes;

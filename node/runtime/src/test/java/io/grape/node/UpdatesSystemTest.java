@@ -79,6 +79,28 @@ class UpdatesSystemTest {
     }
 
     @Test
+    void pipelinedWritesKeepTheirOrderAroundALongScan() {
+        CollectionClient scanned = client.createCollection("scanned", CollectionSchema.empty());
+        scanned.upsert(LongStream.range(0, 30)
+                .mapToObj(id -> Point.of(id).payload(Map.of("n", id, "text", "x".repeat(500_000))))
+                .toList());
+
+        var before = scanned.updateAsync(List.of(Update.upsert(Point.of(100).payload(Map.of("n", 0)))));
+        var delete = scanned.updateAsync(List.of(Update.delete(where(field("n").eq(0)))));
+        var after = scanned.updateAsync(List.of(Update.upsert(Point.of(101).payload(Map.of("n", 0)))));
+
+        assertThat(List.of(
+                        before.join().changed(),
+                        delete.join().changed(),
+                        after.join().changed()))
+                .containsExactly(1L, 2L, 1L);
+        assertThat(scanned.retrieve(RetrieveRequest.of(0, 100, 101)))
+                .extracting(hit -> hit.id().number())
+                .containsExactly(101L);
+        client.dropCollection("scanned");
+    }
+
+    @Test
     void largeUpsertIsCounted() {
         CollectionClient large = client.createCollection("large", 3_072, Metric.DOT);
         large.upsert(Point.of(7).payload(Map.of("text", "x".repeat(1 << 20))));

@@ -20,6 +20,8 @@ public final class ClusterChecker implements NodeObserver {
     private final MigrationChecker migrations;
     private final MigrationTracker migrationTracker;
     private final ReplicaMoveTracker replicaMoveTracker;
+    private long candidateWrites;
+    private long scannedWrites;
 
     /**
      * Creates a checker.
@@ -159,5 +161,24 @@ public final class ClusterChecker implements NodeObserver {
     /** Returns the number of leaders elected across all groups. */
     public long elections() {
         return groups.stream().mapToLong(GroupChecker::elections).sum();
+    }
+
+    @Override
+    public void onFilteredWrite(boolean isScan) {
+        if (isScan) {
+            scannedWrites++;
+        } else {
+            candidateWrites++;
+        }
+    }
+
+    /** Returns how often a replica applied a write by filter from its candidates. */
+    public long candidateWrites() {
+        return candidateWrites;
+    }
+
+    /** Returns how often a replica applied a write by filter by a scan. */
+    public long scannedWrites() {
+        return scannedWrites;
     }
 }

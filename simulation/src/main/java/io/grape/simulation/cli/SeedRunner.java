@@ -166,7 +166,7 @@ final class SeedRunner {
                 "%s: %,d log entries, %,d acknowledged writes, %,d responses, %,d follower reads, %,d elections, "
                         + "%,d node starts, %,d snapshots installed, %,d migrations committed, "
                         + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults, %,d edits verified, "
-                        + "%,d reads of atomic writes%n",
+                        + "%,d reads of atomic writes, %,d writes by filter applied from candidates and %,d by a scan%n",
                 verdict,
                 total.committed(),
                 total.acknowledged(),
@@ -180,7 +180,9 @@ final class SeedRunner {
                 total.replicaMoves(),
                 total.triggeredFaults(),
                 total.verifiedEdits(),
-                total.atomicReads());
+                total.atomicReads(),
+                total.candidateWrites(),
+                total.scannedWrites());
         out.flush();
     }
 

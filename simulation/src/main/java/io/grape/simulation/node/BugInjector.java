@@ -121,7 +121,9 @@ final class BugInjector implements NodeStreams {
                     .filter(operation -> !(operation instanceof Update.Increment))
                     .toList());
         }
-        altered.putShards(shards, 0, shards.length).putOperations(operations, 0, operations.length);
+        altered.putShards(shards, 0, shards.length)
+                .putOperations(operations, 0, operations.length)
+                .putCandidates(new byte[0], 0, 0);
         message.wrap(out, 0, altered.limit());
     }
 

@@ -1,21 +1,26 @@
 package io.grape.simulation.node;
 
 import io.grape.codecs.Operation;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.simulation.move.LoggedMigrationCommand;
 import io.grape.simulation.move.ReplicaMoveTracker;
 import io.grape.simulation.world.ChunkLoss;
+import io.grape.store.apply.Candidates;
+import io.grape.store.apply.DataStateMachine;
 import io.grape.store.request.Replies;
 import io.grape.store.request.UpdateCounts;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -30,6 +35,7 @@ final class CheckedApplier implements EntryApplier, Replies {
     private static final int SEQUENCE_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + UpsertDecoder.sequenceEncodingOffset();
     private static final int SKIP_INTERVAL = 100;
+    private static final int SCAN_INTERVAL = 3;
     private static final long PRIME = 0x100_0000_01B3L;
 
     private final int nodeId;
@@ -82,6 +88,8 @@ final class CheckedApplier implements EntryApplier, Replies {
             state.apply(index, EntryType.NO_OP.value(), payload, offset, 0);
         } else if (isClientWrite && defect == Defect.NO_DEDUPLICATION) {
             state.apply(index, entryType, withUniqueClientId(index, payload, offset, length), 0, length);
+        } else if (isClientWrite && LoggedMigrationCommand.templateOf(payload, offset) == UpdateDecoder.TEMPLATE_ID) {
+            applyUpdate(index, payload, offset, length);
         } else {
             state.apply(index, entryType, payload, offset, length);
         }
@@ -91,6 +99,25 @@ final class CheckedApplier implements EntryApplier, Replies {
             pendingReport = () -> report(index, entryType, copy, 0, length);
         } else {
             report(index, entryType, payload, offset, length);
+        }
+    }
+
+    /** One replica in three ignores the candidates and scans, so the state hashes compare the two ways at every entry. */
+    private void applyUpdate(long index, DirectBuffer payload, int offset, int length) {
+        RequestView update = new RequestView();
+        update.tryWrap(payload, offset, length);
+        MutableDirectBuffer copy = update.detach();
+        int candidateBytes = Candidates.length(update);
+        if (defect == Defect.STALE_CANDIDATES && candidateBytes > 0) {
+            copy.putLong(length - candidateBytes, index - 1, ByteOrder.LITTLE_ENDIAN);
+        }
+        int appliedLength = (index + nodeId) % SCAN_INTERVAL == 0 ? Candidates.remove(update) : length;
+        DataStateMachine data = (DataStateMachine) state;
+        long writesBefore = data.filteredWrites();
+        long scansBefore = data.filteredWriteScans();
+        state.apply(index, EntryType.COMMAND.value(), copy, 0, appliedLength);
+        if (data.filteredWrites() > writesBefore) {
+            observer.onFilteredWrite(data.filteredWriteScans() > scansBefore);
         }
     }
 

@@ -28,6 +28,8 @@ public enum Defect {
     RESEND_LOSES_INCREMENT,
     /** Some updates of two operations end after the first, as if they had been divided. */
     UPDATE_CUT_SHORT,
+    /** Apply ignores the points that have changed since the leader found the candidates of an update. */
+    STALE_CANDIDATES,
     /** Disables guard 1: a sealed source resumes writes on its own, as if after a timeout. */
     UNSEALS_BY_TIMER,
     /** Disables guard 2: the destination is reported ready before its copy is complete. */

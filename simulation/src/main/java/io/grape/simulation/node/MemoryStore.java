@@ -156,6 +156,11 @@ final class MemoryStore implements CollectionStore {
     }
 
     @Override
+    public long sequence() {
+        return published;
+    }
+
+    @Override
     public long size() {
         return writes.get(published).size();
     }

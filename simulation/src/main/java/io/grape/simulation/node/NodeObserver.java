@@ -39,4 +39,7 @@ public interface NodeObserver {
 
     /** Called after a replica has applied a command other than a client write, such as a schema change. */
     void onInternalCommand(int groupId, long index, StateMachine state);
+
+    /** Called when a replica applies a write by filter, either by a scan or from its candidates. */
+    void onFilteredWrite(boolean isScan);
 }

@@ -57,6 +57,9 @@ final class DocumentEditor {
         if (first.latestVersion() != 0 && random.nextInt(3) == 0) {
             return editConditionally(first, number);
         }
+        if (random.nextInt(6) == 0) {
+            return editIfTagged(first, number);
+        }
         return edit(
                 active.stream()
                         .filter(other -> other.equals(first) || (other.isInserted() && random.nextInt(3) == 0))
@@ -135,6 +138,23 @@ final class DocumentEditor {
             default -> List.of(Update.overwritePayload(Selector.where(isUnchanged), next.payload()));
         };
         DocumentHistory.Edit edit = target.beginEdit(number, old -> old.log().equals(read.log()), old -> old);
+        return sendConditional(target, edit, operations);
+    }
+
+    /** Edits a document by a filter that concurrent edits can make true as well as false. */
+    private Pending editIfTagged(DocumentHistory target, int number) {
+        String tag = randomTag();
+        Selector selector = Selector.where(
+                field(Document.ID).eq(target.id()).and(field(Document.TAG).eq(tag)));
+        return sendConditional(
+                target,
+                target.beginEdit(number, old -> tag.equals(old.tag()), old -> old),
+                List.of(
+                        Update.increment(selector, Document.SUM, number),
+                        Update.append(selector, Document.LOG, number)));
+    }
+
+    private Pending sendConditional(DocumentHistory target, DocumentHistory.Edit edit, List<Update> operations) {
         var result = updates.apply(operations);
         return new Pending(result, () -> {
             WriteResult total =

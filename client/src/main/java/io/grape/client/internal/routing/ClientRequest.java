@@ -167,9 +167,10 @@ public final class ClientRequest {
         var encoder = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.storageLimit(0).isDiskLimit(BooleanType.FALSE).vectorPoints(isBulk ? 0 : (int) vectorPoints);
         int body = encoder.putShards(bits, 0, bits.length).limit() + Integer.BYTES;
-        buffer.checkLimit(body + maxBytes);
+        buffer.checkLimit(body + maxBytes + UpdateEncoder.candidatesHeaderLength());
         int length = UpdateBatches.write(operations, buffer, body);
-        return finishEncoding(plain.putDataLength(encoder.limit(), length)).inCollection(collection);
+        int candidates = plain.putDataLength(encoder.limit(), length);
+        return finishEncoding(plain.putDataLength(candidates, 0)).inCollection(collection);
     }
 
     public ClientRequest query(CollectionInfo collection, byte[] stages) {

@@ -13,6 +13,7 @@ import java.util.List;
  * @param pinned whether to use only the first endpoint and ignore leader redirects
  * @param credentials opaque bytes for the node's authenticator
  * @param isShared whether each request has its own {@link Credential}, so that {@code credentials} only open sessions
+ * @param unorderedWrites whether later writes may overtake a slow write by filter
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record SessionConfig(
@@ -23,7 +24,8 @@ public record SessionConfig(
         int maxInFlight,
         boolean pinned,
         byte[] credentials,
-        boolean isShared) {
+        boolean isShared,
+        boolean unorderedWrites) {
 
     /** Creates settings for sessions whose requests all have the same key. */
     public SessionConfig(
@@ -34,7 +36,7 @@ public record SessionConfig(
             int maxInFlight,
             boolean pinned,
             byte[] credentials) {
-        this(endpoints, clientId, firstSequence, attemptTimeoutNs, maxInFlight, pinned, credentials, false);
+        this(endpoints, clientId, firstSequence, attemptTimeoutNs, maxInFlight, pinned, credentials, false, false);
     }
 
     /** Checks preconditions. User input should already have been validated by {@code ClientConfig}. */

@@ -22,6 +22,7 @@ final class SessionMessages {
     private static final int INITIAL_LENGTH = 512;
 
     private final long clientId;
+    private final boolean unorderedWrites;
     final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SessionConnectEncoder connect = new SessionConnectEncoder();
@@ -32,8 +33,9 @@ final class SessionMessages {
     private final StatusEncoder status = new StatusEncoder();
     private final RouteQueryEncoder routes = new RouteQueryEncoder();
 
-    SessionMessages(long clientId) {
+    SessionMessages(long clientId, boolean unorderedWrites) {
         this.clientId = clientId;
+        this.unorderedWrites = unorderedWrites;
     }
 
     int connect(long correlationId, Credential credential, boolean isShared) {
@@ -41,6 +43,7 @@ final class SessionMessages {
                 .correlationId(correlationId)
                 .clientId(clientId)
                 .protocolVersion(SessionConnectEncoder.SCHEMA_VERSION)
+                .unorderedWrites(unorderedWrites ? BooleanType.TRUE : BooleanType.FALSE)
                 .isShared(isShared ? BooleanType.TRUE : BooleanType.FALSE)
                 .putCredentials(credential.bytes, 0, credential.bytes.length);
         return connect.limit();

@@ -72,7 +72,7 @@ final class SessionPool {
             LeaderCache leaders) {
         this.config = config;
         this.network = network;
-        this.messages = new SessionMessages(config.clientId());
+        this.messages = new SessionMessages(config.clientId(), config.unorderedWrites());
         this.correlationIds = correlationIds;
         this.view = view;
         this.leaders = leaders;

@@ -45,7 +45,7 @@ class SharedSessionTest {
     private final Map<Integer, Credential> credentials = new HashMap<>();
     private long nowNs;
     private final ClientCore core = new ClientCore(
-            new SessionConfig(List.of("node1:9000"), 9, 1, SECOND_NS, SLOTS, false, bytes(0), true),
+            new SessionConfig(List.of("node1:9000"), 9, 1, SECOND_NS, SLOTS, false, bytes(0), true, false),
             node,
             () -> nowNs,
             NoOpIdleStrategy.INSTANCE,

@@ -77,6 +77,7 @@ final class SharedClient implements AutoCloseable {
         ClientConfig config = builder.credentials(key)
                 .requestTimeout(REQUEST_TIMEOUT)
                 .maxInFlight(MAX_IN_FLIGHT)
+                .unorderedWrites(true)
                 .build();
         try {
             return key.length == 0 ? GrapeClient.connect(config) : GrapeClient.connectShared(config);

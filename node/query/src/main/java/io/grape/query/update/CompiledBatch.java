@@ -78,11 +78,24 @@ public final class CompiledBatch {
      */
     public record Scan(Filter filter, @Nullable StoredIds key, int maxPoints) {}
 
+    /** An operation by filter, as its test and its work on a point that passes. */
+    private record FilterStep(CompiledFilter filter, Step change) {
+        Step ifMatching() {
+            return new Step(
+                    change.order(),
+                    draft -> draft.matches(filter) ? change.action().apply(draft) : Outcome.SKIPPED);
+        }
+    }
+
     /** The operations by filter of one key, or of a collection without keys, by their position in the batch. */
     private static final class FilterSteps {
-        final NavigableMap<Integer, Step> steps = new TreeMap<>();
+        final NavigableMap<Integer, FilterStep> steps = new TreeMap<>();
         final NavigableMap<Integer, Filter> selectors = new TreeMap<>();
         private @Nullable SelectorIndex index;
+
+        FilterStep at(int order) {
+            return Objects.requireNonNull(steps.get(order));
+        }
 
         List<NavigableSet<Integer>> candidates(PointDraft point) {
             if (index == null) {
@@ -137,6 +150,35 @@ public final class CompiledBatch {
     /** Returns the steps to run on a point, in order. Run each before asking for the next, which depends on its result. */
     public Iterator<Step> steps(PointDraft point) {
         return new StepIterator(point);
+    }
+
+    /** Returns whether some operation selects by a filter that not every point matches. */
+    public boolean hasConditionalScan() {
+        return scans.stream().anyMatch(scan -> !scan.filter().isAll());
+    }
+
+    /** Returns whether a stored point is not listed, but matches the filter of some operation. Does not change the draft. */
+    public boolean selects(PointDraft point) {
+        FilterSteps filterSteps = filterStepsOf(point.id());
+        if (filterSteps == null || listedSteps.containsKey(point.id())) {
+            return false;
+        }
+        for (NavigableSet<Integer> orders : filterSteps.candidates(point)) {
+            for (int order : orders) {
+                if (point.matches(filterSteps.at(order).filter())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Like {@link #steps}, for a point that the batch {@link #selects}. A sole filter need not be tested again. */
+    public Iterator<Step> stepsOfSelected(PointDraft point) {
+        NavigableMap<Integer, FilterStep> steps = Objects.requireNonNull(filterStepsOf(point.id())).steps;
+        return steps.size() == 1
+                ? List.of(steps.firstEntry().getValue().change()).iterator()
+                : steps(point);
     }
 
     /** Merges the steps that list a point with those whose filters may match it. */
@@ -205,7 +247,7 @@ public final class CompiledBatch {
                     first = Math.min(first, order);
                 }
             }
-            return first < limit ? filterSteps.steps.get(first) : null;
+            return first < limit ? filterSteps.at(first).ifMatching() : null;
         }
     }
 
@@ -266,8 +308,7 @@ public final class CompiledBatch {
         long prefix = key == null ? 0 : key.keyRecord().high();
         FilterSteps ofKey = filterStepsByPrefix.computeIfAbsent(prefix, _ -> new FilterSteps());
         ofKey.selectors.put(order, scan.filter());
-        ofKey.steps.put(
-                order, new Step(order, draft -> draft.matches(compiled) ? change(draft, operation) : Outcome.SKIPPED));
+        ofKey.steps.put(order, new FilterStep(compiled, new Step(order, draft -> change(draft, operation))));
     }
 
     private void addListed(@Nullable StoredIds key, PointId id, int order, Function<PointDraft, Outcome> action) {

@@ -220,6 +220,7 @@ public final class NodeAssembly {
                 settings.limits().inFlightBytes(),
                 settings.clientExpiryMs(),
                 ports.admission(),
+                ports.pressure(),
                 ports.disk());
         var links = new LinkMonitor(
                 settings.nodeId(),

@@ -1,6 +1,7 @@
 package io.grape.server.ingress;
 
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 import java.util.concurrent.Executor;
@@ -12,7 +13,8 @@ import java.util.concurrent.Executor;
  * @param limits request limits
  * @param maxInFlightBytes maximum size of commands that are appended but not yet applied
  * @param clientExpiryMs idle time after which a client's deduplication state expires
- * @param admission validates the operations of updates
+ * @param admission validates the operations of updates, and scans for their points
+ * @param pressure slows those scans
  * @param disk the free space of the node
  */
 public record IngressContext(
@@ -22,4 +24,5 @@ public record IngressContext(
         int clientExpiryMs,
 
         Executor admission,
+        ClientPressure pressure,
         DiskSpaceMonitor disk) {}

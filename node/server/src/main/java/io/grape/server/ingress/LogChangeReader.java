@@ -17,6 +17,7 @@ import io.grape.model.PointId;
 import io.grape.model.log.UpdateBatches;
 import io.grape.raft.journal.GroupLog;
 import io.grape.server.session.ReplyPublisher;
+import io.grape.store.apply.Candidates;
 import io.grape.store.apply.VersionHistory;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.deduplication.AppliedEffects;
@@ -194,6 +195,7 @@ public final class LogChangeReader implements ChangeReader {
                     }
                     page.frames.setMemory(page.bytes + IDENTITY_OFFSET, IDENTITY_LENGTH, (byte) 0);
                     putVersions(index, length);
+                    length = removeCandidates(length);
                 }
                 page.add(index, length, effects.migratedShards(index));
             }
@@ -228,8 +230,16 @@ public final class LogChangeReader implements ChangeReader {
                 .groupId(log.groupId())
                 .collectionId(batch.collectionId())
                 .putShards(bits, 0, bits.length)
-                .putOperations(body, 0, body.length);
+                .putOperations(body, 0, body.length)
+                .putCandidates(new byte[0], 0, 0);
         return update.limit() - page.bytes;
+    }
+
+    /** If the frame just copied is an update, removes its candidates. Returns the new length. */
+    private int removeCandidates(int length) {
+        boolean isUpdate =
+                page.write.tryWrap(page.frames, page.bytes, length) && page.write.operation() == Operation.UPDATE;
+        return isUpdate ? Candidates.remove(page.write) : length;
     }
 
     /** If the frame just copied is an upsert, replaces each expected version with the version that was assigned. */

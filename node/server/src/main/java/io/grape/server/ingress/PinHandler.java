@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PinAction;
 import io.grape.store.backup.WriteHold;
 import io.grape.store.group.HostedGroup;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,11 +18,11 @@ import java.util.function.LongSupplier;
 final class PinHandler implements InlineHandler {
     private static final int REQUEST_BYTES = MessageHeaderDecoder.ENCODED_LENGTH + ChangePinDecoder.BLOCK_LENGTH;
 
-    private final AdmissionQueue.Proposals proposals;
+    private final BiPredicate<RequestView, HostedGroup> proposals;
     private final LongSupplier nowNs;
     private final ChangePinDecoder change = new ChangePinDecoder();
 
-    PinHandler(AdmissionQueue.Proposals proposals, LongSupplier nowNs) {
+    PinHandler(BiPredicate<RequestView, HostedGroup> proposals, LongSupplier nowNs) {
         this.proposals = proposals;
         this.nowNs = nowNs;
     }
@@ -39,7 +40,7 @@ final class PinHandler implements InlineHandler {
         if (isHold && !hold.mayBegin(nowNs.getAsLong())) {
             return BackPressure.BACKUP.reject(request);
         }
-        if (!proposals.offer(request, group)) {
+        if (!proposals.test(request, group)) {
             return ErrorCode.BACK_PRESSURE;
         }
         if (isHold) {

@@ -32,6 +32,7 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.store.admission.WriteAdmission;
 import io.grape.store.admission.WriteLimits;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import java.nio.ByteOrder;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 final class RequestDispatcher {
     static final int SESSION_ID_OFFSET = 0;
     static final int CORRELATION_ID_OFFSET = Long.BYTES;
+
+    /** The part of the heap that scans may hold is 1 / this. */
+    private static final int SCAN_HEAP_DIVISOR = 16;
 
     private final SessionManager sessions;
     private final ReplyPublisher replies;
@@ -106,7 +110,9 @@ final class RequestDispatcher {
                 context.disk(),
                 Runtime.getRuntime().maxMemory());
         this.writes = new WriteAdmission(groups, limits, replies::principal, (_, group) -> checkAccess(group));
-        this.admission = new AdmissionQueue(context.admission(), writes::checkOperations, this::offerWrite, replies);
+        var scans = new ScanQueue(
+                context.admission(), new ScanHost(context.pressure()), replies, limits.heapBytes() / SCAN_HEAP_DIVISOR);
+        this.admission = new AdmissionQueue(context.admission(), writes::checkOperations, scans, replies);
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
                 new PinHandler(this::offerProposal, () -> requestNs),
@@ -365,10 +371,34 @@ final class RequestDispatcher {
                 BackPressure.CLUSTER_CHANGE.message(text + "retry once every member has started"));
     }
 
-    /** A hold may have begun while the write was in the admission queue. */
-    @HotPath
-    private boolean offerWrite(RequestView write, HostedGroup group) {
-        return WriteAdmission.checkBackupHold(write, group) == ErrorCode.OK && offerProposal(write, group);
+    private final class ScanHost implements ScanQueue.Host {
+        private final ClientPressure pressure;
+
+        ScanHost(ClientPressure pressure) {
+            this.pressure = pressure;
+        }
+
+        /** A hold may have begun while the write was in a queue. */
+        @Override
+        @HotPath
+        public boolean propose(RequestView write, HostedGroup group) {
+            return WriteAdmission.checkBackupHold(write, group) == ErrorCode.OK && offerProposal(write, group);
+        }
+
+        @Override
+        public ErrorCode recheck(RequestView write, HostedGroup group) {
+            return writes.recheckStorage(write, group);
+        }
+
+        @Override
+        public boolean hasUnorderedWrites(long sessionId) {
+            return sessions.hasUnorderedWrites(sessionId);
+        }
+
+        @Override
+        public boolean shouldYield() {
+            return pressure.shouldYield();
+        }
     }
 
     @HotPath

@@ -52,9 +52,15 @@ public final class StoreMetrics {
         registrar.counter(
                 "grape_expired_points_total",
                 "Expired points that the local replicas have deleted, including during log replay.",
-                new ReplicaTotal<StateMachine>(
-                        () -> groups.get().stream().map(GroupView::state).toList(),
-                        state -> state instanceof DataStateMachine data ? data.expiredPoints() : 0));
+                total(DataStateMachine::expiredPoints));
+        registrar.counter(
+                "grape_filtered_writes_total",
+                "Writes by filter that the local replicas have applied, including during log replay.",
+                total(DataStateMachine::filteredWrites));
+        registrar.counter(
+                "grape_filtered_write_scans_total",
+                "Writes by filter whose points the apply thread had to find itself.",
+                total(DataStateMachine::filteredWriteScans));
         sumGauge(
                 registrar,
                 "grape_store_remapped_nodes",
@@ -65,6 +71,12 @@ public final class StoreMetrics {
                 "grape_store_segments",
                 "Vector store segment files.",
                 mapped -> mapped.points().stats().segments());
+    }
+
+    private ReplicaTotal<StateMachine> total(ToLongFunction<DataStateMachine> counter) {
+        return new ReplicaTotal<>(
+                () -> groups.get().stream().map(GroupView::state).toList(),
+                state -> state instanceof DataStateMachine data ? counter.applyAsLong(data) : 0);
     }
 
     private void sumGauge(MetricRegistrar registrar, String name, String help, ToLongFunction<MappedStore> extractor) {

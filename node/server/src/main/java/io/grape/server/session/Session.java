@@ -29,6 +29,7 @@ final class Session {
     private final AuditLog auditLog;
     private long wireId;
     private @Nullable Callers callers;
+    private boolean unorderedWrites;
     private boolean established;
     private long deadlineNs;
     private ErrorCode rejection = ErrorCode.OK;
@@ -63,6 +64,14 @@ final class Session {
         return wireId;
     }
 
+    boolean unorderedWrites() {
+        return unorderedWrites;
+    }
+
+    void unorderedWrites(boolean value) {
+        unorderedWrites = value;
+    }
+
     /** Gives up the rights of the key that opened the session, so that each request needs its own. */
     void share(Authenticator authenticator) {
         callers = new Callers(this, authenticator);
@@ -78,6 +87,7 @@ final class Session {
     Session newCaller(long callerId, Principal principal) {
         Session caller = new Session(callerId, clientId, connectCorrelationId, egress, principal, auditLog, 0);
         caller.wireId = id;
+        caller.unorderedWrites = unorderedWrites;
         return caller;
     }
 

@@ -146,10 +146,17 @@ public final class SessionManager implements AutoCloseable {
                 principal,
                 registry.auditLog(),
                 nowNs + CONNECT_TIMEOUT_NS);
+        session.unorderedWrites(connect.unorderedWrites() == BooleanType.TRUE);
         if (isShared) {
             session.share(policy.authenticator());
         }
         sessions.add(session);
+    }
+
+    /** Returns whether a session is open and lets its writes overtake each other. */
+    public boolean hasUnorderedWrites(long sessionId) {
+        Session session = registry.find(sessionId);
+        return session != null && session.unorderedWrites();
     }
 
     /** Rejects the connection attempt of a client whose schema version is too old. */

@@ -37,6 +37,7 @@ import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
+import io.grape.store.capacity.ClientPressure;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
@@ -113,6 +114,7 @@ class RequestDispatcherTest {
                     1 << 20,
                     600_000,
                     Runnable::run,
+                    new ClientPressure(),
                     DiskSpaceMonitor.UNLIMITED),
             NO_ADMIN);
 

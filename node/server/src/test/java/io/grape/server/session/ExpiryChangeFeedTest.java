@@ -23,6 +23,7 @@ import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.security.AuditLog;
+import io.grape.store.apply.Candidates;
 import io.grape.store.expiry.ExpiryBatch;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Requests;
@@ -47,10 +48,7 @@ class ExpiryChangeFeedTest {
 
     @Test
     void feedListsExactlyThePointsThatWereDeleted(@TempDir Path directory) {
-        JournalConfig config = JournalConfig.defaults(directory.resolve("journal"), 1, 0)
-                .withSizes(1 << 20, 1 << 19, 1 << 18)
-                .withMinFreeAndSalt(0, 7);
-        try (Journal journal = Journal.open(config);
+        try (Journal journal = Journal.open(journalConfig(directory));
                 var replica = new StateMachineFixture(directory, 4)) {
             var buffer = new ExpandableArrayBuffer();
             CollectionSchema schema = CollectionSchema.of(1, Metric.DOT).withExpiry("until");
@@ -71,6 +69,29 @@ class ExpiryChangeFeedTest {
             read(journal, replica, replica.index() - 1);
         }
         assertThat(received).containsExactly(Update.delete(Selector.ids(2)));
+    }
+
+    @Test
+    void feedOmitsCandidates(@TempDir Path directory) {
+        Update upsert = Update.upsert(Point.of(1));
+        try (Journal journal = Journal.open(journalConfig(directory));
+                var replica = new StateMachineFixture(directory, 4)) {
+            Requests write = new Requests().create(1, 1, "c", CollectionSchema.empty());
+            commit(journal, replica, write.buffer(), write.length());
+            write = new Requests().update(1, 2, 1, upsert);
+            RequestView entry = new RequestView();
+            entry.tryWrap(write.buffer(), 0, write.length());
+            new Candidates.Builder(1).attachTo(entry);
+            commit(journal, replica, entry.buffer(), entry.length());
+            read(journal, replica, replica.index());
+        }
+        assertThat(received).containsExactly(upsert);
+    }
+
+    private static JournalConfig journalConfig(Path directory) {
+        return JournalConfig.defaults(directory.resolve("journal"), 1, 0)
+                .withSizes(1 << 20, 1 << 19, 1 << 18)
+                .withMinFreeAndSalt(0, 7);
     }
 
     private static void commit(Journal journal, StateMachineFixture replica, DirectBuffer entry, int length) {
@@ -102,6 +123,8 @@ class ExpiryChangeFeedTest {
             update.skipShards();
             byte[] body = new byte[update.operationsLength()];
             update.getOperations(body, 0, body.length);
+            assertThat(update.skipCandidates()).isZero();
+            assertThat(update.limit()).isEqualTo(frames.capacity());
             received.addAll(LogDecoder.updates(body));
             return SendOutcome.SENT;
         }

@@ -93,7 +93,6 @@ public final class StorageAdmission {
         return checkDisk(request, state, write.collection(), pointBytes, keyBytes);
     }
 
-    /** Points the request at a copy of its frame that carries the leader's {@link StorageAllowance}. */
     private static ErrorCode allowUpdate(ProposedWrite write, WriteLimits limits) {
         RequestView request = write.request();
         DataStateMachine state = write.group().data();
@@ -103,7 +102,14 @@ public final class StorageAdmission {
         if (space == ErrorCode.BACK_PRESSURE || (space != ErrorCode.OK && write.pointsToIndex() > 0)) {
             return space;
         }
-        StorageAllowance allowance = measure(state, collection, request.length(), limits.maxInFlightBytes());
+        return setAllowance(write, limits);
+    }
+
+    /** Points the request at a copy of its frame that carries the leader's {@link StorageAllowance}. */
+    static ErrorCode setAllowance(ProposedWrite write, WriteLimits limits) {
+        RequestView request = write.request();
+        StorageAllowance allowance =
+                measure(write.group().data(), write.collection(), request.length(), limits.maxInFlightBytes());
         new UpdateEncoder()
                 .wrap(request.detach(), MessageHeaderEncoder.ENCODED_LENGTH)
                 .storageLimit(allowance.limit())

@@ -1,6 +1,8 @@
 package io.grape.store.admission;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.model.TextAnalysis;
 import io.grape.model.filter.Filter;
@@ -13,6 +15,7 @@ import io.grape.model.update.WriteFilters;
 import io.grape.model.update.WriteVectors;
 import io.grape.query.filter.FilterCost;
 import io.grape.query.text.TextAnalyzer;
+import io.grape.store.apply.Candidates;
 import io.grape.store.catalog.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +33,13 @@ final class UpdateChecks {
 
     /** Decodes the operations with all checks of the model. */
     static List<Update> decode(RequestView request, BatchHeap heap) {
+        int candidateBytes = Candidates.length(request);
+        if (candidateBytes > 0) {
+            throw new GrapeException(
+                    ErrorCode.MALFORMED_MESSAGE,
+                    "the update has " + candidateBytes
+                            + " bytes of candidates, which only a leader may set; leave the field empty");
+        }
         UpdateDecoder decoder = request.decode(new UpdateDecoder());
         decoder.skipShards();
         UnsafeBuffer body = new UnsafeBuffer();

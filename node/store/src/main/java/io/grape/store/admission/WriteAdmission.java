@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.log.BatchHeap;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
+import io.grape.model.update.Updates;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardHash;
 import io.grape.store.apply.Ownership;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checks that a write passes on the leader before it enters the log, in order. The first that fails determines the
@@ -83,9 +85,10 @@ public final class WriteAdmission {
      * Continues the list for an {@code Update} that has passed {@link #check}. The admission thread calls this, because
      * decoding on the ingress thread would delay replication for all groups.
      *
+     * @return the scan to run before the update is proposed, or null if it selects no points by a condition
      * @throws GrapeException if the update must be rejected
      */
-    public void checkOperations(RequestView request, HostedGroup group) {
+    public @Nullable CandidateScan checkOperations(RequestView request, HostedGroup group) {
         Collection collection = group.data().catalog().byId(request.collectionId());
         if (collection == null) {
             throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
@@ -98,6 +101,24 @@ public final class WriteAdmission {
         UpdateChecks.checkSchema(request, operations, collection);
         DamageCheck.check(operations, collection, group.data());
         strict.checkUpdate(request, group, operations);
+        boolean needsScan = operations.stream()
+                .map(operation -> Updates.filter(Updates.unwrapped(operation)))
+                .anyMatch(filter -> filter != null && !filter.isAll());
+        return needsScan ? new CandidateScan(request, group, operations, heap.bytes()) : null;
+    }
+
+    /** Repeats the check of space for a write that has waited for a scan, while others used space. Ingress thread only. */
+    public ErrorCode recheckStorage(RequestView request, HostedGroup group) {
+        proposed.wrap(request, group, 0);
+        if (!proposed.changesPoints() || !proposed.findCollection()) {
+            return ErrorCode.OK;
+        }
+        if (proposed.listsPoints()) {
+            proposed.readPoints();
+        }
+        return request.operation() == Operation.UPDATE
+                ? StorageAdmission.setAllowance(proposed, limits)
+                : StorageAdmission.check(proposed, limits);
     }
 
     /**

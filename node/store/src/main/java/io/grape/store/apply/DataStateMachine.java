@@ -34,6 +34,8 @@ public final class DataStateMachine extends StateMachine {
     private final PointWriter writer;
     private final AtomicLong expiryEntries = new AtomicLong();
     private final AtomicLong expiredPoints = new AtomicLong();
+    private final AtomicLong filteredWrites = new AtomicLong();
+    private final AtomicLong filteredWriteScans = new AtomicLong();
     private RequestTracer tracer = RequestTracer.untimed();
     private int tracedGroupId;
     private final WriteHandlers<DataStateMachine> handlers = new WriteHandlers<>(
@@ -80,7 +82,8 @@ public final class DataStateMachine extends StateMachine {
         return super.appliedWork() + writer.changedPoints();
     }
 
-    RequestTrace beginTrace(RequestView request) {
+    /** Starts the trace of an update. Thread-safe. */
+    public RequestTrace beginTrace(RequestView request) {
         RequestTrace trace = new RequestTrace(tracer);
         trace.begin(request, tracedGroupId);
         return trace;
@@ -105,6 +108,21 @@ public final class DataStateMachine extends StateMachine {
     /** Returns the number of points that those entries deleted. */
     public long expiredPoints() {
         return expiredPoints.get();
+    }
+
+    /** Returns the number of updates that this instance has applied and that select points by a condition. */
+    public long filteredWrites() {
+        return filteredWrites.get();
+    }
+
+    /** Returns how many of the {@link #filteredWrites} had no usable {@link Candidates}. */
+    public long filteredWriteScans() {
+        return filteredWriteScans.get();
+    }
+
+    void onFilteredWrite(boolean isScan) {
+        filteredWrites.incrementAndGet();
+        filteredWriteScans.addAndGet(isScan ? 1 : 0);
     }
 
     void onExpired(long index, int deleted, BitSet skipped) {
@@ -148,6 +166,10 @@ public final class DataStateMachine extends StateMachine {
         }
         effects().recordMigration(index, shards.migratedShards());
         shards.migratedShards().forEach(shard -> versions.record(shard, index));
+        if (!shards.migratedShards().isEmpty()) {
+            // Otherwise the next write by filter would examine all imported rows.
+            stores().recordSequences();
+        }
         return true;
     }
 

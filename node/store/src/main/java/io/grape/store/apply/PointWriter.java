@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PointWriter {
     private final OwnedShards shards;
-    private @Nullable CollectionStore store;
+    private @Nullable Collection target;
     private int collectionId;
     private long index;
     private long changedPoints;
@@ -26,7 +26,7 @@ final class PointWriter {
     /** Starts the entry at a log index, and returns this writer. */
     @HotPath
     PointWriter begin(Collection collection, long entryIndex) {
-        store = collection.store();
+        target = collection;
         collectionId = collection.id();
         index = entryIndex;
         return this;
@@ -61,7 +61,8 @@ final class PointWriter {
     @HotPath
     void publish() {
         store().publish();
-        store = null;
+        Objects.requireNonNull(target).recordSequence(index);
+        target = null;
     }
 
     /** Returns the number of points that all entries so far have written or deleted. */
@@ -80,6 +81,6 @@ final class PointWriter {
 
     @HotPath
     private CollectionStore store() {
-        return Objects.requireNonNull(store, "no entry has begun");
+        return Objects.requireNonNull(target, "no entry has begun").store();
     }
 }

@@ -67,7 +67,14 @@ final class UpdateHandler implements WriteHandler<DataStateMachine> {
             return;
         }
         var allowance = new StorageAllowance(decoder.storageLimit(), decoder.isDiskLimit() == BooleanType.TRUE);
+        var examined = new ExaminedRows(batch, collection);
+        if (batch.hasConditionalScan()) {
+            Candidates candidates = Candidates.of(request);
+            boolean usesCandidates = candidates != null && examined.tryUse(candidates);
+            state.onFilteredWrite(!usesCandidates);
+        }
         trace.pause();
-        state.continueWith(new UpdateTask(batch, shards, allowance, collection, index, state, outcome, trace));
+        state.continueWith(
+                new UpdateTask(batch, examined, shards, allowance, collection, index, state, outcome, trace));
     }
 }

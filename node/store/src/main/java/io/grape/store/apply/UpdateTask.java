@@ -4,11 +4,6 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
 import io.grape.model.Validation;
-import io.grape.model.filter.Filter;
-import io.grape.model.key.StoredIds;
-import io.grape.query.index.PayloadSearcher;
-import io.grape.query.index.RowSelection;
-import io.grape.query.trace.PlanText;
 import io.grape.query.trace.RequestTrace;
 import io.grape.query.update.CompiledBatch;
 import io.grape.query.update.PointDraft;
@@ -17,17 +12,12 @@ import io.grape.store.catalog.Collection;
 import io.grape.store.deduplication.WriteDeduplicator;
 import io.grape.store.request.UpdateCounts;
 import io.grape.store.state.EntryTask;
-import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Row;
-import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.IntIterator;
@@ -37,7 +27,7 @@ import org.roaringbitmap.RoaringBitmap;
  * Applies one {@code Update} entry in slices. A dry run finds any error and the space needed, so a rejected entry
  * changes nothing. A second run repeats the same steps and writes the results, which are published together.
  *
- * <p>Apart from the request and its rows, the task holds one point and at most two bits per row. Apply thread only.
+ * <p>Apart from the request and its rows, the task holds one point and at most three bits per row. Apply thread only.
  */
 final class UpdateTask implements EntryTask {
     /** Work per slice, in bytes of payload processed. */
@@ -60,17 +50,15 @@ final class UpdateTask implements EntryTask {
     private final DataStateMachine state;
     private final WriteDeduplicator outcome;
     private final RequestTrace trace;
-    private final Set<String> usedIndexes = new TreeSet<>();
     private final Row scratch = new Row();
-    private final RoaringBitmap candidateRows = new RoaringBitmap();
     private final RoaringBitmap changedRows = new RoaringBitmap();
     private final IntArrayList listedRows = new IntArrayList();
-    private final Iterator<CompiledBatch.Scan> scans;
+    private final ExaminedRows examined;
     private final RewriteBudget budget;
 
     private Phase phase = Phase.DRY_RUN;
     private Iterator<PointId> listedIds;
-    private IntIterator rows = candidateRows.getIntIterator();
+    private IntIterator rows;
     private @Nullable PointDraft draft;
     private Iterator<CompiledBatch.Step> steps = Collections.emptyIterator();
     private @Nullable GrapeException error;
@@ -83,6 +71,7 @@ final class UpdateTask implements EntryTask {
 
     UpdateTask(
             CompiledBatch batch,
+            ExaminedRows examined,
             BitSet shards,
             StorageAllowance allowance,
             Collection collection,
@@ -99,7 +88,8 @@ final class UpdateTask implements EntryTask {
         this.outcome = outcome;
         this.trace = trace;
         budget = new RewriteBudget();
-        scans = batch.scans().iterator();
+        this.examined = examined;
+        rows = examined.iterator();
         listedIds = batch.listedIds().iterator();
     }
 
@@ -114,21 +104,16 @@ final class UpdateTask implements EntryTask {
         trace.pause();
         // The cost of a write by id follows from its size, and a bulk load would fill the log.
         if (isDone && !batch.scans().isEmpty()) {
-            trace.setPlan(() -> PlanText.ofWrite(batch.filters(), usedIndexes, candidateRows.getLongCardinality()));
+            trace.setPlan(examined::describe);
             trace.finish(error == null ? ErrorCode.OK : error.code());
         }
         return isDone;
     }
 
     private boolean advance() {
-        if (scans.hasNext()) {
-            CompiledBatch.Scan scan = scans.next();
-            StoredIds key = scan.key();
-            if (key == null || scan.maxPoints() == Integer.MAX_VALUE) {
-                addCandidates(scan.filter(), key);
-            } else {
-                addFirstPoints(key, scan.maxPoints());
-            }
+        if (!examined.isComplete()) {
+            examined.step(collection.store().writerView(), WorkMeter.UNLIMITED);
+            rows = examined.iterator();
             return false;
         }
         for (long cost = 0; cost < SLICE_COST && phase != Phase.DONE; cost += STEP_COST) {
@@ -140,33 +125,6 @@ final class UpdateTask implements EntryTask {
             }
         }
         return phase == Phase.DONE;
-    }
-
-    /** An index only narrows the rows to test, so its progress cannot affect the result. */
-    private void addCandidates(Filter filter, @Nullable StoredIds key) {
-        CollectionStore store = collection.store();
-        try (PayloadSearcher searcher =
-                store.payloadIndex().searcher(store.writerView(), collection.schema(), WorkMeter.UNLIMITED)) {
-            RowSelection selection = (key == null ? searcher : searcher.withinKeys(List.of(key))).select(filter);
-            candidateRows.or(selection.scanCandidates());
-            usedIndexes.addAll(selection.indexes());
-        }
-        rows = candidateRows.getIntIterator();
-    }
-
-    /** Replicas number their rows differently, but agree on the order of ids. */
-    private void addFirstPoints(StoredIds key, int maxPoints) {
-        StoreView view = collection.store().writerView();
-        long prefix = key.keyRecord().high();
-        RowCursor cursor = view.ascendingIds(prefix + 1, 0, prefix | ~StoredIds.PREFIX_MASK, WorkMeter.UNLIMITED);
-        for (int count = 0; count < maxPoints; count++) {
-            int row = cursor.next();
-            if (row == StoreView.NO_ROW) {
-                break;
-            }
-            candidateRows.add(row);
-        }
-        rows = candidateRows.getIntIterator();
     }
 
     private void startNextPoint() {
@@ -216,7 +174,7 @@ final class UpdateTask implements EntryTask {
     private void start(PointId id, StoreView view, int row) {
         long version = writer.versionOf(id.high(), id.low());
         draft = new PointDraft(id, collection.schema().sharding(), view, row, version, scratch);
-        steps = batch.steps(draft);
+        steps = examined.isKnownMatch(row) ? batch.stepsOfSelected(draft) : batch.steps(draft);
     }
 
     /** Replicas may hold their rows in different orders, so they all report the error of the lowest id. */

@@ -97,7 +97,7 @@ public final class ClientPressure {
     }
 
     /** Returns whether work without a fixed rate should pause now, so as to keep to {@link #maintenanceSlowdown}. */
-    boolean shouldYield() {
+    public boolean shouldYield() {
         return shouldYield;
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A collection's definition and the store that holds this replica's points. Immutable, apart from the store and the token buckets. */
+/** A collection's definition and the store that holds this replica's points. Immutable, apart from the store, its history and the token buckets. */
 public final class Collection extends CollectionDescriptor {
     private final CollectionStore store;
     private final @Nullable Column defaultColumn;
@@ -23,6 +23,7 @@ public final class Collection extends CollectionDescriptor {
     private final long fixedRowBytes;
     private final long[] nameHashes;
     private final @Nullable StrictLimits strictLimits;
+    private final SequenceHistory history = new SequenceHistory();
 
     /** Creates a collection whose store has the columns of the definition's schema. */
     public Collection(CollectionDefinition definition, CollectionStore store) {
@@ -66,6 +67,17 @@ public final class Collection extends CollectionDescriptor {
     public CollectionStore store() {
         return store;
     }
+    /** Returns the history of the store, which starts again with every new definition or store. Apply thread only. */
+    public SequenceHistory history() {
+        return history;
+    }
+
+    /** Adds the published writes to the {@link #history}, as the state after an entry. Apply thread only. */
+    @HotPath
+    public void recordSequence(long index) {
+        history.record(index, store.sequence());
+    }
+
     /** Returns the column of the default vector, or null if that is absent or not dense. */
     public @Nullable Column defaultColumn() {
         return defaultColumn;

@@ -37,6 +37,7 @@ public final class ReplicaStores {
     private volatile StoreDamage.Policy damagePolicy = StoreDamage.Policy.NEVER;
     private StoreDisposal disposal = StoreDisposal.IMMEDIATE;
     private final BackupPins pins = new BackupPins(store -> disposal.discard(store));
+    private long index;
 
     /** Creates an empty set that gets its stores from a factory. */
     public ReplicaStores(StoreFactory factory, BooleanSupplier isExporting) {
@@ -149,6 +150,17 @@ public final class ReplicaStores {
         publish(collections.with(collection.withStore(store)), List.of(collection));
     }
 
+    /** Sets the index of the entry that is being applied or loaded. */
+    @HotPath
+    void setIndex(long entryIndex) {
+        index = entryIndex;
+    }
+
+    /** Adds the current state to the history of each collection. */
+    public void recordSequences() {
+        collections.all().forEach(collection -> collection.recordSequence(index));
+    }
+
     /** Discards all stores of a replica that is being deleted. */
     public void discardAll() {
         byId().values().forEach(disposal::discard);
@@ -161,6 +173,7 @@ public final class ReplicaStores {
             collection.store().payloadIndex().define(collection.schema());
         }
         collections = next;
+        recordSequences();
         discarded.forEach(pins::discard);
     }
 }

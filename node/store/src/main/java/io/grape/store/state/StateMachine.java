@@ -222,6 +222,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
                 StateCodec.decodeCollections(bytes));
         version = 2 * appliedIndex - 1;
         deduplicator.effects().reset(appliedIndex);
+        stores.setIndex(appliedIndex);
         stores.staging().load(state, storesById);
         loadGroupState(appliedIndex, catalog, StateCodec.decodeCommands(bytes), storesById);
         deduplicator.load(bytes);
@@ -237,6 +238,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     public void apply(long entryIndex, short entryType, DirectBuffer payload, int offset, int length) {
         version++;
         index = entryIndex;
+        stores.setIndex(entryIndex);
         appliedWork++;
         deduplicator.effects().record(entryIndex, false);
         if (entryType == EntryType.COMMAND.value()) {

@@ -99,6 +99,10 @@ public interface CollectionStore extends AutoCloseable {
         return 0;
     }
 
+    /** Returns the {@link StoreView#sequence} of the published writes. */
+    @HotPath
+    long sequence();
+
     /** Returns the number of live points. */
     long size();
 

@@ -176,6 +176,11 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
+    public long sequence() {
+        return store.sequence();
+    }
+
+    @Override
     public long size() {
         return store.size();
     }

@@ -62,7 +62,7 @@ class BatchByFilterTest {
         }
     }
 
-    private static Update operation(Random random) {
+    static Update operation(Random random) {
         return switch (random.nextInt(12)) {
             case 0, 1 -> Update.upsert(Point.of(random.nextInt(IDS)));
             case 2 -> Update.delete(random.nextBoolean() ? ids(random.nextInt(IDS)) : where(filter(random)));

@@ -11,6 +11,7 @@ import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.StateMachine;
+import io.grape.store.state.StateSample;
 import java.util.List;
 
 /** Admits writes as the leader of one data group does, with a heap of 256 MiB. */
@@ -22,9 +23,9 @@ public record TestAdmission(long maxInFlightBytes) {
     }
 
     /** Runs the checks of the admission thread. */
-    public void checkOperations(RequestView request, StateMachine state) {
+    public CandidateScan checkOperations(RequestView request, StateMachine state) {
         HostedGroup group = leader(1, state);
-        admission(group).checkOperations(request, group);
+        return admission(group).checkOperations(request, group);
     }
 
     private WriteAdmission admission(HostedGroup group) {
@@ -38,6 +39,12 @@ public record TestAdmission(long maxInFlightBytes) {
     private static HostedGroup leader(int groupId, StateMachine state) {
         GroupStatus status = new GroupStatus();
         Statuses.lead(status, true, 1);
-        return new HostedGroup(groupId, state, () -> 0, status);
+        return new HostedGroup(groupId, state, () -> appliedIndex(state), status);
+    }
+
+    private static long appliedIndex(StateMachine state) {
+        StateSample sample = new StateSample();
+        state.sample(sample);
+        return sample.appliedIndex();
     }
 }

@@ -150,7 +150,9 @@ class UpdateHandlerTest {
         UpdateEncoder encoder = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         encoder.clientId(9).acknowledgedThrough(sequence).sequence(++sequence).collectionId(1);
 
-        encoder.putShards(bits, 0, bits.length).putOperations(body, 0, body.length);
+        encoder.putShards(bits, 0, bits.length)
+                .putOperations(body, 0, body.length)
+                .putCandidates(new byte[0], 0, 0);
         RequestView request = new RequestView();
         request.tryWrap(buffer, 0, encoder.limit());
         assertThat(validator.validate(request, machine)).isEqualTo(ErrorCode.OK);

@@ -86,6 +86,7 @@ public final class Requests {
                 .storageLimit(Long.MAX_VALUE);
         length = update.putShards(new byte[] {1}, 0, 1)
                 .putOperations(body, 0, body.length)
+                .putCandidates(new byte[0], 0, 0)
                 .limit();
         return this;
     }

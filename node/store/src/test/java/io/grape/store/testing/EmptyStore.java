@@ -44,6 +44,11 @@ public class EmptyStore implements CollectionStore {
     }
 
     @Override
+    public long sequence() {
+        return 0;
+    }
+
+    @Override
     public long size() {
         return 0;
     }
