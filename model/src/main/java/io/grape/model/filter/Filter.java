@@ -9,10 +9,10 @@ import io.grape.model.PointId;
 import io.grape.model.Scalars;
 import io.grape.model.Validation;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * A condition on a point. Filters work with or without a payload index.
@@ -48,9 +48,14 @@ public sealed interface Filter {
     }
     /** Matches if all of {@code filters} do. Conjunctions among them are flattened. */
     static Filter allOf(List<Filter> filters) {
-        List<Filter> flat = filters.stream()
-                .flatMap(filter -> filter instanceof And and ? and.filters().stream() : Stream.of(filter))
-                .toList();
+        List<Filter> flat = new ArrayList<>(filters.size());
+        for (Filter filter : filters) {
+            if (filter instanceof And and) {
+                flat.addAll(and.filters());
+            } else {
+                flat.add(filter);
+            }
+        }
         return flat.size() == 1 ? flat.get(0) : new And(flat);
     }
     /** Matches if any of {@code filters} does. */
@@ -59,9 +64,14 @@ public sealed interface Filter {
     }
     /** Matches if any of {@code filters} does. Disjunctions among them are flattened. */
     static Filter anyOf(List<Filter> filters) {
-        List<Filter> flat = filters.stream()
-                .flatMap(filter -> filter instanceof Or or ? or.filters().stream() : Stream.of(filter))
-                .toList();
+        List<Filter> flat = new ArrayList<>(filters.size());
+        for (Filter filter : filters) {
+            if (filter instanceof Or or) {
+                flat.addAll(or.filters());
+            } else {
+                flat.add(filter);
+            }
+        }
         return flat.size() == 1 ? flat.get(0) : new Or(flat);
     }
     /** Matches if at least {@code count} of {@code filters} do. */

@@ -178,10 +178,12 @@ public final class FilterCodec {
                 "is_empty",
                 "is_null");
         PayloadPath path = in.get("key").path();
-        List<Filter> tests = in.node().propertyNames().stream()
-                .filter(name -> !name.equals("key") && in.has(name))
-                .map(name -> test(path, name, in.get(name)))
-                .toList();
+        List<Filter> tests = new ArrayList<>(1);
+        for (String name : in.node().propertyNames()) {
+            if (!name.equals("key") && in.has(name)) {
+                tests.add(test(path, name, in.get(name)));
+            }
+        }
         if (tests.isEmpty()) {
             throw ModelException.invalid(in + " has a key but no test; add one, such as match or range");
         }

@@ -7,6 +7,7 @@ import io.grape.model.Payloads;
 import io.grape.model.Scalars;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A position in an untrusted tree. Its accessors check types, and their errors name the position. */
+/** A position in an untrusted tree. Its accessors check types, and their errors name the position. Not thread-safe. */
 public final class Input {
     private final JsonNode node;
     private final @Nullable Input parent;
     /** Member name or array index within the parent. */
     private final Object step;
+
+    /** At the root, the paths parsed so far. A large filter repeats a few of them. */
+    private @Nullable Map<String, PayloadPath> paths;
 
     private Input(JsonNode node, @Nullable Input parent, Object step) {
         this.node = node;
@@ -87,7 +91,12 @@ public final class Input {
     }
     /** Returns the name of the only present member among {@code names}. */
     public String variant(String... names) {
-        List<String> present = Arrays.stream(names).filter(this::has).toList();
+        List<String> present = new ArrayList<>(1);
+        for (String name : names) {
+            if (has(name)) {
+                present.add(name);
+            }
+        }
         if (present.size() != 1) {
             throw expected("an object with exactly one of " + String.join(", ", names));
         }
@@ -171,7 +180,17 @@ public final class Input {
     }
     /** Parses this string as a payload path. */
     public PayloadPath path() {
-        return PayloadPath.parse(string());
+        return parsedPaths().computeIfAbsent(string(), PayloadPath::parse);
+    }
+
+    private Map<String, PayloadPath> parsedPaths() {
+        if (parent != null) {
+            return parent.parsedPaths();
+        }
+        if (paths == null) {
+            paths = new HashMap<>();
+        }
+        return paths;
     }
     /** Returns the constant whose lower-case name is this string. */
     public <E extends Enum<E>> E constant(Class<E> type) {

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.grape.model.ModelException;
 import io.grape.model.Parsers;
+import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,9 +22,11 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class BodyReader {
     private static final Parsers JSON = Parsers.json();
+    private static final int MAX_SHARED_PATHS = 16;
 
     private final DirectBuffer body;
     private final @Nullable BatchHeap heap;
+    private final List<PayloadPath> paths = new ArrayList<>();
     private int position;
 
     BodyReader(DirectBuffer body, @Nullable BatchHeap heap) {
@@ -146,6 +149,15 @@ final class BodyReader {
         // Invalid bytes become replacement characters.
         require(value.indexOf(0xFFFD) < 0 || Arrays.equals(value.getBytes(StandardCharsets.UTF_8), utf8), "UTF-8");
         return value;
+    }
+
+    /** Returns an equal path that was read earlier, if any. Copies of a few paths would be most of a large filter's heap. */
+    PayloadPath share(PayloadPath path) {
+        int known = paths.indexOf(path);
+        if (known < 0 && paths.size() < MAX_SHARED_PATHS) {
+            paths.add(path);
+        }
+        return known < 0 ? path : paths.get(known);
     }
 
     JsonNode json() {

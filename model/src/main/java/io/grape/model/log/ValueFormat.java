@@ -26,7 +26,7 @@ final class ValueFormat {
     }
 
     static PayloadPath readPath(BodyReader in) {
-        return new PayloadPath(in.list(ValueFormat::readStep));
+        return in.share(new PayloadPath(in.list(ValueFormat::readStep)));
     }
 
     private static void writeStep(BodyWriter out, PayloadPath.Step step) {

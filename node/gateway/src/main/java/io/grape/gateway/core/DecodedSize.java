@@ -26,11 +26,12 @@ public final class DecodedSize {
             return 0;
         }
         if (node.isString()) {
-            return PATH_STEP_BYTES
-                    * node.stringValue()
-                            .chars()
-                            .filter(c -> c == '.' || c == '[')
-                            .count();
+            String text = node.stringValue();
+            long steps = 0;
+            for (int i = 0; i < text.length(); i++) {
+                steps += text.charAt(i) == '.' || text.charAt(i) == '[' ? 1 : 0;
+            }
+            return PATH_STEP_BYTES * steps;
         }
         long bytes = 0;
         for (Map.Entry<String, JsonNode> member : node.properties()) {

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Rearranges the alternatives of a disjunction, so that their number multiplies neither the tests of a point nor the
@@ -49,7 +48,7 @@ public final class Alternatives {
         if (alternatives.size() < MIN_FACTORED || factoredEqualities >= MAX_FACTORED_EQUALITIES) {
             return new Factored(List.of(), alternatives);
         }
-        Map<String, Branch> branches = new LinkedHashMap<>();
+        Map<TypeAndPath, Branch> branches = new LinkedHashMap<>();
         List<Filter> others = new ArrayList<>();
         for (Filter filter : alternatives) {
             List<Filter> terms = new ArrayList<>(filter instanceof Filter.And and ? and.filters() : List.<Filter>of());
@@ -62,7 +61,7 @@ public final class Alternatives {
                 continue;
             }
             Filter.Match match = (Filter.Match) terms.remove(position);
-            branches.computeIfAbsent(typeAndPath(match), _ -> new Branch(match, new LinkedHashMap<>()))
+            branches.computeIfAbsent(TypeAndPath.of(match), _ -> new Branch(match, new LinkedHashMap<>()))
                     .remainders()
                     .computeIfAbsent(match.value(), _ -> new ArrayList<>(1))
                     .add(Filter.allOf(terms));
@@ -75,12 +74,12 @@ public final class Alternatives {
         if (alternatives.size() < 2) {
             return alternatives;
         }
-        Map<String, List<Filter.Match>> byTypeAndPath = new LinkedHashMap<>();
+        Map<TypeAndPath, List<Filter.Match>> byTypeAndPath = new LinkedHashMap<>();
         List<Filter> merged = new ArrayList<>();
         for (Filter filter : alternatives) {
             if (filter instanceof Filter.Match match) {
                 byTypeAndPath
-                        .computeIfAbsent(typeAndPath(match), _ -> new ArrayList<>())
+                        .computeIfAbsent(TypeAndPath.of(match), _ -> new ArrayList<>())
                         .add(match);
             } else {
                 merged.add(filter);
@@ -104,14 +103,14 @@ public final class Alternatives {
         if (!isVeryLong(terms)) {
             return terms;
         }
-        Map<String, Set<Object>> operands = new HashMap<>();
+        Map<TypeAndPath, Set<Object>> operands = new HashMap<>();
         List<Filter> kept = new ArrayList<>();
         List<Filter> excluded = new ArrayList<>();
         for (Filter term : terms) {
             if (term instanceof Filter.Not not && not.filter() instanceof Filter.Match) {
                 excluded.add(not.filter());
             } else if (!(term instanceof Filter.Match match)
-                    || operands.computeIfAbsent(typeAndPath(match), _ -> new HashSet<>())
+                    || operands.computeIfAbsent(TypeAndPath.of(match), _ -> new HashSet<>())
                             .add(match.value())) {
                 kept.add(term);
             }
@@ -134,12 +133,19 @@ public final class Alternatives {
         }
         Map<String, List<Filter>> byPaths = new LinkedHashMap<>();
         List<Filter> exact = new ArrayList<>();
+        List<TypeAndPath> previousPaths = List.of();
+        String name = "";
         for (Filter filter : mergeEqualities(alternatives)) {
             if (filter instanceof Filter.And and && and.filters().stream().allMatch(Filter.Match.class::isInstance)) {
-                String paths = and.filters().stream()
-                        .map(term -> typeAndPath((Filter.Match) term))
-                        .collect(Collectors.joining(" "));
-                byPaths.computeIfAbsent(paths, _ -> new ArrayList<>()).add(filter);
+                // Neighbours usually have the same paths, and comparing them is much cheaper than formatting them.
+                List<TypeAndPath> paths = and.filters().stream()
+                        .map(term -> TypeAndPath.of((Filter.Match) term))
+                        .toList();
+                if (!paths.equals(previousPaths)) {
+                    previousPaths = paths;
+                    name = paths.toString();
+                }
+                byPaths.computeIfAbsent(name, _ -> new ArrayList<>()).add(filter);
             } else {
                 exact.add(filter);
             }
@@ -167,8 +173,15 @@ public final class Alternatives {
         return perPath;
     }
 
-    /** Strings as keys keep a map fast if a client chooses paths with equal hashes. */
-    private static String typeAndPath(Filter.Match match) {
-        return match.value().getClass().getSimpleName() + " " + match.path();
+    /** Is comparable, which keeps a map fast if a client chooses paths with equal hashes. */
+    private record TypeAndPath(String type, PayloadPath path) implements Comparable<TypeAndPath> {
+        static TypeAndPath of(Filter.Match match) {
+            return new TypeAndPath(match.value().getClass().getName(), match.path());
+        }
+
+        @Override
+        public int compareTo(TypeAndPath other) {
+            return type.equals(other.type) ? path.compareTo(other.path) : type.compareTo(other.type);
+        }
     }
 }

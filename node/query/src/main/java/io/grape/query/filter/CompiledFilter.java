@@ -232,7 +232,11 @@ public final class CompiledFilter {
                         .addAll(filters));
         Map<Object, Predicate<Subject>> tests = new HashMap<>();
         factoredEqualities++;
-        remainders.forEach((key, filters) -> tests.put(key, anyOf(filters, scope)));
+        remainders.forEach((key, filters) -> tests.put(
+                key,
+                scope.isRoot() && requireEqualities(filters)
+                        ? new DeferredAlternatives(filters)
+                        : anyOf(filters, scope)));
         factoredEqualities--;
         Class<?> type = branch.first().value().getClass();
         return point -> {
@@ -243,6 +247,38 @@ public final class CompiledFilter {
             }
             return false;
         };
+    }
+
+    /** Returns whether the filters have only equalities, whose compilation cannot fail, and requires their members. */
+    private boolean requireEqualities(List<Filter> filters) {
+        for (Filter filter : filters) {
+            if (filter instanceof Filter.Match match) {
+                payloads.require(match.path());
+            } else if (!(filter instanceof Filter.And and && requireEqualities(and.filters()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Remainders that are compiled when a point first reaches them. In a long list of files, few points do. */
+    private final class DeferredAlternatives implements Predicate<Subject> {
+        private final List<Filter> alternatives;
+        private final int depth = factoredEqualities;
+        private @Nullable Predicate<Subject> compiled;
+
+        DeferredAlternatives(List<Filter> alternatives) {
+            this.alternatives = alternatives;
+        }
+
+        @Override
+        public boolean test(Subject point) {
+            if (compiled == null) {
+                factoredEqualities = depth;
+                compiled = anyOf(alternatives, PathScope.ROOT);
+            }
+            return compiled.test(point);
+        }
     }
 
     /** Returns those keys, all of one type, that equal some value or array element. */

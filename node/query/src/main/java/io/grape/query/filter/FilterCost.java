@@ -56,8 +56,10 @@ public final class FilterCost {
     }
 
     private static int testsOfEach(List<Filter> filters, int factoredEqualities) {
-        return filters.stream()
-                .mapToInt(filter -> tests(filter, factoredEqualities))
-                .sum();
+        int tests = 0;
+        for (Filter filter : filters) {
+            tests += tests(filter, factoredEqualities);
+        }
+        return tests;
     }
 }

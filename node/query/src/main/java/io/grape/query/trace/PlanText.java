@@ -5,10 +5,11 @@ import io.grape.model.stage.Stage;
 import io.grape.model.stage.StagePlan;
 import io.grape.model.stage.StageResult;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,19 +78,20 @@ public final class PlanText {
     }
 
     private static String describe(List<Filter> filters) {
-        List<String> fields = fields(filters).distinct().limit(MAX_FIELDS).toList();
+        Set<Object> fields = new LinkedHashSet<>();
+        addFields(filters, fields);
         return fields.isEmpty() ? "" : " filter=" + fields;
     }
 
-    private static Stream<String> fields(List<Filter> filters) {
-        return filters.stream().flatMap(filter -> switch (filter) {
-            case Filter.And and -> fields(and.filters());
-            case Filter.Or or -> fields(or.filters());
-            case Filter.AtLeast some -> fields(some.filters());
-            case Filter.Not not -> fields(List.of(not.filter()));
-            case Filter.OnField condition -> Stream.of(condition.path().toString());
-            default -> Stream.of(filter.getClass().getSimpleName());
-        });
+    private static void addFields(List<Filter> filters, Set<Object> fields) {
+        for (int i = 0; i < filters.size() && fields.size() < MAX_FIELDS; i++) {
+            Filter filter = filters.get(i);
+            switch (filter) {
+                case Filter.And _, Filter.Or _, Filter.AtLeast _, Filter.Not _ -> addFields(filter.children(), fields);
+                case Filter.OnField condition -> fields.add(condition.path());
+                default -> fields.add(filter.getClass().getSimpleName());
+            }
+        }
     }
 
     /** Clients choose the names, and must not be able to forge log lines with them. */
