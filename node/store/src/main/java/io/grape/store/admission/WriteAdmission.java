@@ -110,7 +110,8 @@ public final class WriteAdmission {
     /** Repeats the check of space for a write that has waited for a scan, while others used space. Ingress thread only. */
     public ErrorCode recheckStorage(RequestView request, HostedGroup group) {
         proposed.wrap(request, group, 0);
-        if (!proposed.changesPoints() || !proposed.findCollection()) {
+        // Without leadership the replica may have been deleted, and the pipeline rejects the write anyway.
+        if (!group.status().isLeader() || !proposed.changesPoints() || !proposed.findCollection()) {
             return ErrorCode.OK;
         }
         if (proposed.listsPoints()) {
