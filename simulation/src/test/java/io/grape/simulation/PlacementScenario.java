@@ -66,6 +66,7 @@ class PlacementScenario {
     }
 
     @Test
+    @Tag("extended")
     void unevenClusterFailsBalanceCheck() {
         var oneGroupOnTwoOfThreeNodes =
                 SimulationConfig.of(3).withFaultDurationMs(500).with(new PlacementConfig(0, 0, 2, 0, 0, true, 50));

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -53,6 +54,7 @@ class ColumnsTest {
 
     @ParameterizedTest
     @CsvSource({"FLOAT32, MANHATTAN", "FLOAT16, DOT", "UINT8, COSINE"})
+    @Tag("extended")
     void columnAddedLaterIsIndexedUntilItIsDropped(Datatype datatype, Metric metric) {
         Column column = new Column(7, Column.Kind.DENSE, 12, metric, datatype);
         IndexBuilder builder = new IndexBuilder();

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +29,7 @@ class ConcurrentGraphScenario {
     Path directory;
 
     @Test
+    @Tag("extended")
     void searchesStayCorrectDuringWritesAndIndexing() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));

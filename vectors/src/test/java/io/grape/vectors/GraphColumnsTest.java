@@ -43,6 +43,7 @@ class GraphColumnsTest {
     }
 
     @Test
+    @Tag("extended")
     void largestDimensionKeepsRecall() {
         checkRecall(Column.dense(0, Column.MAX_DIMENSION, Metric.COSINE), 48);
     }

@@ -30,6 +30,7 @@ class GraphRecoveryTest {
     Path directory;
 
     @Test
+    @Tag("extended")
     void findsPointsRemovedFromGraphAfterCheckpoint() {
         crashAfter((store, indexer) -> {
             for (int id = 0; id < 450; id++) {

@@ -1,5 +1,6 @@
 package io.grape.vectors;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -134,6 +135,7 @@ class SearchParametersTest {
 
     @ParameterizedTest(name = "1 in {0} rows allowed")
     @CsvSource({"1", "2", "3", "9", "50", "400", "2000"})
+    @Tag("extended")
     void rowFilterWorksAtAnySelectivity(int stride) {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));

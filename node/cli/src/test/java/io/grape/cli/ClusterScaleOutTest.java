@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,6 +64,7 @@ class ClusterScaleOutTest {
 
     @Test
     @SuppressWarnings("try") // nodes are closed early on purpose; close is idempotent
+    @Tag("extended")
     void singleNodeScalesToThreeAndCanBeRemoved() {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));

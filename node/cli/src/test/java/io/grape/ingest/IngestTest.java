@@ -1,5 +1,6 @@
 package io.grape.ingest;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.ExitCode;
@@ -137,6 +138,7 @@ class IngestTest {
     }
 
     @Test
+    @Tag("extended")
     void bulkImportWaitsUntilIndexingHasCaughtUp() throws IOException {
         Path file = Files.write(directory.resolve("bulk.fvecs"), InputFiles.fvecs(rows(2000)));
         assertThat(ingest(file, "bulk", "--create", "--metric", "euclidean", "--bulk"))

@@ -1,5 +1,6 @@
 package io.grape.raft.journal;
 
+import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -247,6 +248,7 @@ class CorruptionScenario {
     }
 
     @Test
+    @Tag("extended")
     void corruptJournalOpensForRepairAndKeepsIntactState() {
         for (long seed = 0; seed < SEEDS; seed++) {
             CorruptionScenario history = history(seed);

@@ -30,6 +30,7 @@ class JournalFuzzScenario {
     private final List<Long> lastIndexes = new ArrayList<>();
 
     @Test
+    @Tag("extended")
     void mutatedJournalsAreRejectedOrLoseOnlyMutatedTails() {
         VirtualFiles original = build();
         int cases = scaled(5_000);

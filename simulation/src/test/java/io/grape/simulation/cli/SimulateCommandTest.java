@@ -60,6 +60,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void clusterShrinksToTwoNodesOnlyAfterInjectedDamageIsRepaired() {
         assertThat(run("--seed", "2302492")).as(out::toString).isEqualTo(ExitCode.OK);
     }

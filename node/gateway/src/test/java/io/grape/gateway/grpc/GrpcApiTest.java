@@ -1,5 +1,6 @@
 package io.grape.gateway.grpc;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
@@ -68,6 +69,7 @@ class GrpcApiTest {
     }
 
     @Test
+    @Tag("extended")
     void atomicHeaderRejectsAWriteThatExceedsALogEntry() {
         String name = "collection_name:'grpc-atomic' ";
         String point = "points{id{num:1} vectors{vector{data:1}} payload{key:'text' value{string_value:'"
