@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * writes of its session to its group wait behind it, in a <em>lane</em>. The scans at the heads of the lanes take turns. The
  * executor has one slice at a time, so a validation never waits for more.
  *
+ * <p>A long scan of an unordered session moves to a side lane for its collection, and later writes by filter follow it there. If the
+ * retry of a timed-out delete could overtake it, the delete would remove the points that the application writes next.
+ *
  * <p>Confined to the ingress thread. Does not allocate while it is empty.
  */
 final class ScanQueue {
@@ -60,9 +63,13 @@ final class ScanQueue {
         boolean shouldYield();
     }
 
-    private record LaneKey(long sessionId, int groupId) {
+    private record LaneKey(long sessionId, int groupId, boolean isSide, int collectionId) {
         static LaneKey of(RequestView request, HostedGroup group) {
-            return new LaneKey(request.sessionId(), group.groupId());
+            return new LaneKey(request.sessionId(), group.groupId(), false, 0);
+        }
+
+        static LaneKey sideOf(WaitingWrite write) {
+            return new LaneKey(write.id.sessionId(), write.group.groupId(), true, write.request.collectionId());
         }
     }
 
@@ -73,11 +80,12 @@ final class ScanQueue {
         long heapBytesBeforeSlice;
         int slices;
         boolean hasEnded;
-        boolean blocksLane = true;
+        LaneKey lane;
 
-        Turn(WaitingWrite write, CandidateScan scan) {
+        Turn(WaitingWrite write, CandidateScan scan, LaneKey lane) {
             this.write = write;
             this.scan = scan;
+            this.lane = lane;
         }
 
         boolean isLong() {
@@ -112,6 +120,7 @@ final class ScanQueue {
 
     /** Proposes or queues a write, or returns false if there is no space for it. */
     boolean offer(WaitingWrite write) {
+        write.isByFilter = write.scan != null;
         boolean isFull = waitingIds.size() == AdmissionQueue.MAX_WRITES
                 || bytes + write.request.length() > AdmissionQueue.MAX_BYTES;
         if (isFull || heapBytes + heapBytesOf(write) > maxHeapBytes || finishedLongScans.contains(write.id)) {
@@ -119,7 +128,7 @@ final class ScanQueue {
         }
         LaneKey key = LaneKey.of(write.request, write.group);
         boolean isFirst = !lanes.containsKey(key);
-        if (isFirst && write.scan == null) {
+        if (isFirst && write.scan == null && sideLaneFor(write) == null) {
             return host.propose(write.request, write.group);
         }
         if (isFull) {
@@ -179,10 +188,13 @@ final class ScanQueue {
                 finishedLongScans.removeFirst();
             }
         }
-        boolean mayBeOvertaken = turn.isLong() && host.hasUnorderedWrites(write.id.sessionId());
-        if (turn.blocksLane && (isFinished || mayBeOvertaken)) {
-            turn.blocksLane = false;
-            advance(LaneKey.of(write.request, write.group));
+        LaneKey lane = turn.lane;
+        if (isFinished) {
+            advance(lane);
+        } else if (!lane.isSide() && turn.isLong() && host.hasUnorderedWrites(lane.sessionId())) {
+            turn.lane = LaneKey.sideOf(write);
+            lanes.put(turn.lane, new ArrayDeque<>());
+            advance(lane);
         }
     }
 
@@ -190,13 +202,21 @@ final class ScanQueue {
     private void advance(LaneKey key) {
         Queue<WaitingWrite> lane = Objects.requireNonNull(lanes.get(key));
         for (WaitingWrite write = lane.poll(); write != null; write = lane.poll()) {
-            if (write.scan != null) {
-                turns.add(new Turn(write, write.scan));
+            Queue<WaitingWrite> side = key.isSide() ? null : sideLaneFor(write);
+            if (side != null) {
+                side.add(write);
+            } else if (write.scan == null) {
+                release(write);
+            } else {
+                turns.add(new Turn(write, write.scan, key));
                 return;
             }
-            release(write);
         }
         lanes.remove(key);
+    }
+
+    private @Nullable Queue<WaitingWrite> sideLaneFor(WaitingWrite write) {
+        return write.isByFilter ? lanes.get(LaneKey.sideOf(write)) : null;
     }
 
     /** Proposes a write, or rejects it and returns false. */

@@ -21,6 +21,9 @@ final class WaitingWrite {
     @Nullable
     CandidateScan scan;
 
+    /** Stays true if the scan is left to apply. */
+    boolean isByFilter;
+
     volatile @Nullable ErrorCode verdict = ErrorCode.OK;
 
     /** Is the same for a request and its resends. */

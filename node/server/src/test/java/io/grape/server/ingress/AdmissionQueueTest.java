@@ -151,6 +151,20 @@ class AdmissionQueueTest {
     }
 
     @Test
+    void unorderedWriteByFilterDoesNotOvertakeAnotherOfItsCollection() {
+        areSearchesLate = true;
+        deleteByFilter(UNORDERED, -1);
+        deleteByFilter(UNORDERED, -2, Filter.hasId(1));
+        delete(UNORDERED);
+        runTasks();
+        assertThat(events).containsExactly("DELETE of 9");
+
+        areSearchesLate = false;
+        runTasks();
+        assertThat(events).containsExactly("DELETE of 9", "UPDATE of 9 with candidates", "UPDATE of 9 with candidates");
+    }
+
+    @Test
     void resendsDoNotRepeatALongScan() {
         deleteByFilter(1, -1);
         validateNext();
@@ -245,8 +259,11 @@ class AdmissionQueueTest {
     }
 
     private void deleteByFilter(long session, long correlation) {
-        Requests update = new Requests()
-                .update(1, 1, 1, Update.delete(Selector.where(Filter.field("n").eq(1))));
+        deleteByFilter(session, correlation, Filter.field("n").eq(1));
+    }
+
+    private void deleteByFilter(long session, long correlation, Filter filter) {
+        Requests update = new Requests().update(1, 1, 1, Update.delete(Selector.where(filter)));
         new UpdateEncoder()
                 .wrap(update.buffer(), MessageHeaderEncoder.ENCODED_LENGTH)
                 .sessionId(session)
