@@ -41,11 +41,15 @@ public final class CandidateScan {
     private static final int ROW_COST = 64;
     private static final int LOOKUP_COST = 4096;
 
+    /** A compaction or a schema change makes the scan start again, at most this often. */
+    private static final int MAX_RESTARTS = 2;
+
     private final RequestView request;
     private final HostedGroup group;
     private final List<Update> operations;
     private final long operationBytes;
     private @Nullable Pass pass;
+    private int restarts;
 
     /** @param operationBytes the heap that the operations take once they are compiled */
     CandidateScan(RequestView request, HostedGroup group, List<Update> operations, long operationBytes) {
@@ -90,10 +94,17 @@ public final class CandidateScan {
                 || !group.status().isLeader()) {
             return true;
         }
+        if (pass != null && !current.equals(pass.collection)) {
+            pass.view.close();
+            pass = null;
+            if (++restarts > MAX_RESTARTS) {
+                return true;
+            }
+        }
         if (pass == null) {
             pass = new Pass(current, index);
         }
-        return !current.equals(pass.collection) || pass.runSlice();
+        return pass.runSlice();
     }
 
     /** Releases the scan. If it has found all candidates, points the request at a copy of its frame that has them. */

@@ -126,14 +126,22 @@ class CandidateScanTest {
     void applyScansAfterTheSchemaChangedTheMeaningOfTheFilter() {
         apply(request(Update.upsert(Point.of(1).payload(Map.of("title", "ALIEN")))));
         RequestView delete = scanned(Update.delete(where(field("title").text("alien"))));
-        var alter = new AlterCollectionEncoder()
-                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
-        var change = new SchemaChange.CreateIndex(PayloadPath.parse("title"), PayloadIndex.of(IndexType.TEXT));
-        alter.clientId(3).sequence(1).collectionId(1).changes(CatalogCodec.encodeChanges(List.of(change)));
-        replica.apply(alter.buffer(), alter.limit());
+        indexTitle();
 
         assertThat(payloadsRead(delete, 1)).isPositive();
         assertThat(replica.machine.filteredWriteScans()).isOne();
+    }
+
+    @Test
+    void scanStartsAgainIfTheCollectionIsAlteredMeanwhile() {
+        load(20_000, PointId::of, 10_000);
+        RequestView delete = request(DELETE_ZEROS);
+        CandidateScan scan = new TestAdmission(0).checkOperations(delete, replica.machine);
+        assertThat(scan.runSlice()).isFalse();
+        indexTitle();
+        finish(scan);
+
+        assertThat(payloadsRead(delete, 2)).isZero();
     }
 
     @Test
@@ -232,5 +240,13 @@ class CandidateScanTest {
         long before = collection().store().writerView().rowsRead();
         assertThat(apply(entry)).contains(": " + expectedChanges + " at");
         return collection().store().writerView().rowsRead() - before;
+    }
+
+    private void indexTitle() {
+        var alter = new AlterCollectionEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder());
+        var change = new SchemaChange.CreateIndex(PayloadPath.parse("title"), PayloadIndex.of(IndexType.TEXT));
+        alter.clientId(3).sequence(1).collectionId(1).changes(CatalogCodec.encodeChanges(List.of(change)));
+        replica.apply(alter.buffer(), alter.limit());
     }
 }
