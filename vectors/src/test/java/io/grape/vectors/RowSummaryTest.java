@@ -1,11 +1,15 @@
 package io.grape.vectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -44,6 +48,22 @@ class RowSummaryTest {
                 store.checkpoint(round);
                 assertSummaries(store);
             }
+        }
+    }
+
+    @Test
+    void scrubFindsAValidPayloadOfAnotherHistory(@TempDir Path directory) throws IOException {
+        for (String history : List.of("a", "b")) {
+            try (PointStore store =
+                    PointStore.open(PointStoreConfig.of(directory.resolve(history), List.of(), 1L << 30))) {
+                store.put(new Row().reset(0, 1, 1).putPayload(history.getBytes(StandardCharsets.UTF_8)));
+                store.checkpoint(1);
+            }
+        }
+        Files.write(directory.resolve("a/payload-0"), Files.readAllBytes(directory.resolve("b/payload-0")));
+
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory.resolve("a"), List.of(), 1L << 30))) {
+            assertThatThrownBy(() -> store.scrub(Long.MAX_VALUE)).hasMessageContaining("payload-0");
         }
     }
 

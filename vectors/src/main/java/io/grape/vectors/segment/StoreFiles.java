@@ -218,9 +218,16 @@ public final class StoreFiles implements AutoCloseable {
         readId(row, scratch);
         try {
             boolean hasZeroPadding = true;
+            int checksum = 0;
             for (long position = start; position < end; position = blobs.next(position)) {
                 blobs.read(position, scratch);
+                checksum += blobs.checksum(position);
                 hasZeroPadding &= blobs.hasZeroPadding(position);
+            }
+            // Finds valid blobs of another history. The sum of a revision also covers blobs that are stored elsewhere.
+            if (record == rows.verify(row)
+                    && checksum != (int) (RecordTable.field(record, BLOB_CHECKSUM) >>> Integer.SIZE)) {
+                throw blobs.array().checksumMismatch(start);
             }
             return hasZeroPadding;
         } catch (VectorsException mismatch) {
