@@ -8,7 +8,12 @@ import java.lang.ref.Reference;
 
 /** Tells whether a mapped page is in memory, with one system call and no allocation; see {@code mincore(2)}. Not thread-safe. */
 public final class PageProbe {
-    private final MemorySegment status = Arena.ofAuto().allocate(1);
+    /** The longest range that can be probed. */
+    public static final int MAX_BYTES = 1 << 18;
+
+    private static final int MIN_PAGE_BYTES = 1 << 12;
+
+    private final MemorySegment status = Arena.ofAuto().allocate(MAX_BYTES / MIN_PAGE_BYTES + 1);
 
     static {
         PageProbe probe = new PageProbe();
@@ -22,14 +27,25 @@ public final class PageProbe {
 
     /** Returns whether reading an address would wait for the disk. Always false except on Linux. */
     public boolean isOnDisk(long address) {
+        return NativeMemory.IS_LINUX && cachedPages(address, 1) == 0;
+    }
+
+    /** Returns how many pages of a range are in memory, or -1 if that is unknown. Linux only. */
+    public int cachedPages(long address, long bytes) {
+        long start = address & -NativeMemory.PAGE_BYTES;
+        long length = address - start + Math.min(bytes, MAX_BYTES);
         try {
-            return NativeMemory.IS_LINUX
-                    && (int) Libc.MINCORE.invokeExact(address & -NativeMemory.PAGE_BYTES, 1L, status.address()) == 0
-                    && (status.get(JAVA_BYTE, 0) & 1) == 0;
+            if ((int) Libc.MINCORE.invokeExact(start, length, status.address()) != 0) {
+                return -1;
+            }
         } catch (Throwable e) {
             throw new IllegalStateException("cannot call mincore", e);
-        } finally {
-            Reference.reachabilityFence(status);
         }
+        int cached = 0;
+        for (int page = 0; page * NativeMemory.PAGE_BYTES < length; page++) {
+            cached += status.get(JAVA_BYTE, page) & 1;
+        }
+        Reference.reachabilityFence(status);
+        return cached;
     }
 }

@@ -56,10 +56,14 @@ final class MappedView implements StoreView {
     private long rowsRead;
 
     MappedView(PointStore store) {
+        this(store, new RowPrefetcher(store.rows()));
+    }
+
+    MappedView(PointStore store, RowPrefetcher prefetcher) {
         this.store = store;
         this.table = store.rows();
         this.files = table.files();
-        this.prefetcher = new RowPrefetcher(table);
+        this.prefetcher = prefetcher;
         this.pin = store.pins().newPin();
     }
 

@@ -117,7 +117,7 @@ public final class PointStore implements AutoCloseable {
         this.idMapLoader = new IdMapLoader(
                 () -> IdMap.build(new TableIds(rows), manifest.counts().ids(), config.initialIdEntries(), budget, pins),
                 idMapExecutor);
-        this.writerView = new MappedView(this);
+        this.writerView = new MappedView(this, rows.writerPrefetcher());
     }
 
     /**

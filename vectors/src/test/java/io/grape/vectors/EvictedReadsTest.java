@@ -164,6 +164,16 @@ class EvictedReadsTest {
     }
 
     @Test
+    void scanInRandomOrderReadsPayloadsInBlocks() throws IOException {
+        Row target = new Row();
+        evict();
+        Reads reads =
+                Reads.of(() -> new Random(1).ints(ROWS, 0, ROWS).forEach(row -> view.read(row, Row.PAYLOAD, target)));
+
+        assertThat(reads.faults()).isLessThan(reads.kib() / PAGE_KIB / 8);
+    }
+
+    @Test
     void overwritesAndDeletesReadNoOldValue() throws IOException {
         evict();
         put(1, 2 * ROWS); // Loads the pages at the end of the files.
@@ -171,7 +181,7 @@ class EvictedReadsTest {
         Reads reads = Reads.of(() ->
                 IntStream.range(1, 21).forEach(i -> store.points().delete(RowHash.mix(i * 991L), i * 991L)));
         assertThat(reads.kib()).as("one page of checksums each").isLessThanOrEqualTo(20 * PAGE_KIB);
-        assertThat(CachedPages.bytes(directory, "payload-")).isEqualTo(payloadBytes);
+        assertThat(CachedPages.bytes(directory, "payload-")).isLessThanOrEqualTo(payloadBytes);
 
         reads = Reads.of(() -> IntStream.range(1, 21).forEach(i -> put(i * 997, 2 * ROWS + i)));
         assertThat(reads.kib()).isLessThanOrEqualTo(MAX_REQUEST_KIB);
@@ -188,6 +198,8 @@ class EvictedReadsTest {
 
     private static void evict() throws IOException {
         store.points().checkpoint(1);
+        // Some hosts reclaim idle pages even when memory is free.
+        IntStream.range(0, ROWS).forEach(view::idLow);
         CachedPages.unmapAndEvict(directory, "segment-");
         CachedPages.unmapAndEvict(directory, "payload-");
     }

@@ -1,6 +1,5 @@
 package io.grape.vectors;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

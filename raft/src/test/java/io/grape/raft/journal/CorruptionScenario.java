@@ -1,6 +1,5 @@
 package io.grape.raft.journal;
 
-import org.junit.jupiter.api.Tag;
 import static io.grape.platform.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

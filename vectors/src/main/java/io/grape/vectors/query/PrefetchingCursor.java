@@ -1,9 +1,17 @@
 package io.grape.vectors.query;
 
+import org.roaringbitmap.IntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
 /** Takes rows from another cursor in batches, and {@linkplain StoreView#prefetch prefetches} their values. Not thread-safe. */
 public final class PrefetchingCursor implements RowCursor {
     /** Number of rows whose values are worth requesting together. */
     public static final int BATCH_ROWS = 64;
+
+    /** Makes {@link #of} prefetch nothing. */
+    public static final int NO_VALUE = Integer.MIN_VALUE;
+
+    private static final int DENSE_DIVISOR = 8;
 
     private final StoreView view;
     private final RowCursor source;
@@ -16,6 +24,15 @@ public final class PrefetchingCursor implements RowCursor {
         this.view = view;
         this.source = source;
         this.columnId = columnId;
+    }
+
+    /** Returns a cursor over a set of rows. A dense set needs no batches, because the view reads ahead of it. */
+    public static RowCursor of(StoreView view, RoaringBitmap rows, int columnId) {
+        IntIterator iterator = rows.getIntIterator();
+        RowCursor plain = () -> iterator.hasNext() ? iterator.next() : StoreView.NO_ROW;
+        return columnId == NO_VALUE || rows.cardinalityExceeds(view.rowCount() / DENSE_DIVISOR)
+                ? plain
+                : new PrefetchingCursor(view, plain, columnId);
     }
 
     @Override

@@ -7,7 +7,8 @@ import io.grape.vectors.model.Row;
 /**
  * Asks the kernel for the vectors and blobs that one reader is about to use. They are mapped for random access, so
  * each page would otherwise cost a fault that waits for the disk. A reader announces a batch of scattered rows with
- * {@link #request}, and {@link #onRead} recognizes a scan and reads ahead of it.
+ * {@link #request}, and {@link #onRead} recognizes a scan and reads ahead of it. A scan in another order,
+ * such as that of ids or shards, gets whole blocks of blobs once it returns to them.
  *
  * <p>While the data is in memory, a batch costs one system call. Not thread-safe; the caller must hold a pin.
  */
@@ -24,12 +25,21 @@ public final class RowPrefetcher {
     /** Reading a gap of this size between two blobs costs less than another request. */
     private static final int MAX_GAP_WORDS = (16 << 10) / Long.BYTES;
 
+    /** This many unannounced reads of scattered blobs in succession are a scan in some other order. */
+    private static final int MIN_SCATTERED_READS = 64;
+
+    private static final int BLOCK_WORDS = PageProbe.MAX_BYTES / Long.BYTES;
+
+    /** More than one small value occupies. */
+    private static final int MIN_CACHED_BLOCK_PAGES = 3;
+
     private final RowTable table;
     private final StoreFiles files;
     private final MappedArray blobs;
     private final PageProbe probe = new PageProbe();
     private int remainingProbes;
 
+    private long scatteredReads;
     private int lastRow;
     private int scanReads;
 
@@ -59,6 +69,7 @@ public final class RowPrefetcher {
      */
     @HotPath
     public boolean request(int row, int columnId) {
+        scatteredReads = 0;
         if (selects(columnId, Row.PAYLOAD)) {
             requestBlobs(row, row + 1, true);
         }
@@ -86,7 +97,8 @@ public final class RowPrefetcher {
             windowStart = 0;
             windowEnd = 0;
         }
-        scanReads += row == lastRow ? 0 : 1;
+        boolean isNewRow = row != lastRow;
+        scanReads += isNewRow ? 1 : 0;
         lastRow = row;
         scansPayloads |= selects(columnId, Row.PAYLOAD);
         for (StoredColumn column : files.columns()) {
@@ -101,7 +113,33 @@ public final class RowPrefetcher {
             windowEnd = windowStart
                     + Math.min(files.rows().count() - windowStart, Math.min(scanReads / 2, MAX_WINDOW_ROWS));
             requestWindow();
+        } else if (scanReads < MIN_SCAN_READS
+                && (scansPayloads || scansOtherBlobs)
+                && isNewRow
+                && ++scatteredReads > MIN_SCATTERED_READS) {
+            requestBlockIfRevisited(row);
         }
+    }
+
+    @HotPath
+    private void requestBlockIfRevisited(int row) {
+        if (remainingProbes == 0 && scatteredReads % MIN_SCATTERED_READS != 0) {
+            return;
+        }
+        long word = RecordTable.field(recordOf(row, scansPayloads), StoreFiles.BLOB_START);
+        if (word < blobs.countAcquire() && probe(blobs.address(word))) {
+            long from = word & -BLOCK_WORDS;
+            long probedBytes = (long) blobs.contiguousEntries(from) * Long.BYTES;
+            if (probe.cachedPages(blobs.address(from), probedBytes) >= MIN_CACHED_BLOCK_PAGES) {
+                blobs.startReading(from, Math.min(from + BLOCK_WORDS, blobs.countAcquire()));
+            }
+        }
+    }
+
+    /** Keeps the reads of many small requests from adding up to a scan. */
+    @HotPath
+    void endRequest() {
+        scatteredReads = 0;
     }
 
     @HotPath
@@ -134,15 +172,13 @@ public final class RowPrefetcher {
         }
     }
 
-    /** Requests the blobs of some rows in few ranges. A revision replaces only the payload. */
+    /** Requests the blobs of some rows in few ranges. */
     @HotPath
     private void requestBlobs(int fromRow, int toRow, boolean isPayload) {
         long from = 0;
         long to = 0;
         for (int row = fromRow; row < toRow; row++) {
-            long record = isPayload
-                    ? table.recordAt(row, RowTable.LATEST)
-                    : files.rows().verify(row);
+            long record = recordOf(row, isPayload);
             long start = RecordTable.field(record, StoreFiles.BLOB_START);
             if (from == to || start < to || start > to + MAX_GAP_WORDS) {
                 if (from < to && !requestEntries(blobs, from, to)) {
@@ -161,12 +197,25 @@ public final class RowPrefetcher {
     private boolean requestEntries(MappedArray array, long from, long to) {
         if (from < to) {
             // The first page of a window may have been read with the previous one.
-            remainingProbes =
-                    probe.isOnDisk(array.address(to - 1)) ? PROBES_AFTER_MISS : Math.max(0, remainingProbes - 1);
+            probe(array.address(to - 1));
             if (remainingProbes > 0) {
                 array.startReading(from, to);
             }
         }
         return remainingProbes > 0;
+    }
+
+    /** Returns whether an address is on disk, and remembers the outcome. */
+    @HotPath
+    private boolean probe(long address) {
+        boolean isOnDisk = probe.isOnDisk(address);
+        remainingProbes = isOnDisk ? PROBES_AFTER_MISS : Math.max(0, remainingProbes - 1);
+        return isOnDisk;
+    }
+
+    /** A revision replaces only the payload. */
+    @HotPath
+    private long recordOf(int row, boolean isPayload) {
+        return isPayload ? table.recordAt(row, RowTable.LATEST) : files.rows().verify(row);
     }
 }

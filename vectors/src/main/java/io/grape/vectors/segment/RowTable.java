@@ -132,6 +132,11 @@ public final class RowTable implements AutoCloseable {
         return files;
     }
 
+    /** Returns the prefetcher of the writer's thread. */
+    public RowPrefetcher writerPrefetcher() {
+        return writerPrefetcher;
+    }
+
     /** Returns the rows with damaged values. */
     @HotPath
     public StoreDamage damage() {
@@ -595,6 +600,7 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     public void publish(long sequence) {
         flush();
+        writerPrefetcher.endRequest();
         long hash = pointHash;
         for (StoredColumn column : files.columns()) {
             hash += column.hash();

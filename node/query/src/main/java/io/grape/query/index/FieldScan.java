@@ -6,6 +6,7 @@ import io.grape.model.filter.Bounds;
 import io.grape.model.schema.IndexType;
 import io.grape.query.filter.PayloadReader;
 import io.grape.vectors.model.DamagedPointException;
+import io.grape.vectors.model.Row;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -125,7 +126,7 @@ final class FieldScan {
 
     private void readPayloads(BiConsumer<Integer, Set<Object>> action) {
         PayloadReader payloads = new PayloadReader().require(field.path());
-        view.forEachLive(fromPayloads, row -> {
+        view.forEachLive(fromPayloads, Row.PAYLOAD, row -> {
             if (selection.test(row)) {
                 action.accept(row, field.values(payloads.read(view.store(), row, view.meter())));
             }

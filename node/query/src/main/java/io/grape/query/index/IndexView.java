@@ -4,6 +4,8 @@ import io.grape.model.PayloadPath;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
+import io.grape.vectors.query.PrefetchingCursor;
+import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -126,8 +127,13 @@ final class IndexView {
 
     /** Passes those of {@code rows} that are live to an action. */
     void forEachLive(RoaringBitmap rows, IntConsumer action) {
-        for (IntIterator iterator = rows.getIntIterator(); iterator.hasNext(); ) {
-            int row = iterator.next();
+        forEachLive(rows, PrefetchingCursor.NO_VALUE, action);
+    }
+
+    /** Like the other overload, for an action that reads a column or the payload. */
+    void forEachLive(RoaringBitmap rows, int columnId, IntConsumer action) {
+        RowCursor cursor = PrefetchingCursor.of(store, rows, columnId);
+        for (int row = cursor.next(); row != StoreView.NO_ROW; row = cursor.next()) {
             meter.charge(IndexSegment.DOCUMENT_COST);
             if (store.isLive(row)) {
                 action.accept(row);

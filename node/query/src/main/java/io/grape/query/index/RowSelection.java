@@ -3,7 +3,9 @@ package io.grape.query.index;
 import io.grape.model.filter.Filter;
 import io.grape.model.stage.StagePlan;
 import io.grape.query.filter.CompiledFilter;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.PrefetchingCursor;
 import io.grape.vectors.query.RowFilter;
 import java.util.List;
 import java.util.Locale;
@@ -152,7 +154,7 @@ public final class RowSelection implements RowFilter {
             return;
         }
         RoaringBitmap matches = new RoaringBitmap();
-        view.forEachLive(undecided, row -> {
+        view.forEachLive(undecided, filter.isAll() ? PrefetchingCursor.NO_VALUE : Row.PAYLOAD, row -> {
             if (evaluate(row)) {
                 matches.add(row);
             }

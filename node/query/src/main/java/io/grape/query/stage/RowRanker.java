@@ -17,6 +17,7 @@ import io.grape.query.index.RowSelection;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.ExampleQuery;
 import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.PrefetchingCursor;
 import io.grape.vectors.query.RowCursor;
 import io.grape.vectors.query.RowScorer;
 import io.grape.vectors.query.SearchParameters;
@@ -29,7 +30,6 @@ import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
-import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Finds the best rows for one stage, and records how it did so. */
@@ -100,7 +100,8 @@ final class RowRanker {
                 : switch (request.query()) {
                     case Query.IdOrder _ -> byId(limit);
                     case Query.OrderBy orderBy -> byField(orderBy, limit);
-                    case Query.Formula formula -> scan(new FormulaScorer(context, formula, stage.prefetched()), limit);
+                    case Query.Formula formula ->
+                        scan(new FormulaScorer(context, formula, stage.prefetched()), Row.PAYLOAD, limit);
                     case Query.Sample _ -> sample(limit);
                     default -> throw ModelException.badRequest("a group cannot fuse results; merge them in the client");
                 };
@@ -142,13 +143,16 @@ final class RowRanker {
                     .toList();
         }
         RowScorer scorer = vectors.scorer(target);
-        return scan(row -> Similarity.toScore(metric, scorer.similarity(row)), limit);
+        return scan(
+                row -> Similarity.toScore(metric, scorer.similarity(row)),
+                vectors.column().id(),
+                limit);
     }
 
     private List<Entry> byExamples(VectorQuery vectors, int limit) {
         ExampleQuery examples = vectors.denseExamples();
         return examples == null
-                ? scan(vectors.exampleScorer(), limit)
+                ? scan(vectors.exampleScorer(), vectors.column().id(), limit)
                 : entries(view.searchByExamples(vectors.column(), examples, limit, searchParameters(vectors, limit)));
     }
 
@@ -215,7 +219,10 @@ final class RowRanker {
             // Walking the ids takes about limit * size / candidates steps, and scanning takes one per candidate.
             long candidates = selection.candidates().getLongCardinality();
             if (candidates * candidates <= limit * context.searcher().visible().count()) {
-                return scan(row -> context.idOf(row).compareTo(from) >= 0 ? NO_SCORE : Double.NaN, limit);
+                return scan(
+                        row -> context.idOf(row).compareTo(from) >= 0 ? NO_SCORE : Double.NaN,
+                        PrefetchingCursor.NO_VALUE,
+                        limit);
             }
         }
         strategy = "id_order";
@@ -231,12 +238,12 @@ final class RowRanker {
     }
 
     /** Scores every selected row, and skips those that score NaN. */
-    private List<Entry> scan(IntToDoubleFunction scorer, int limit) {
+    private List<Entry> scan(IntToDoubleFunction scorer, int scoredColumnId, int limit) {
         Comparator<Entry> order = Ranking.byScore(Ranking.isAscending(metric), Entry::score, this::positionOf);
         PriorityQueue<Entry> worstFirst = new PriorityQueue<>(order.reversed());
-        for (IntIterator rows = selection.rows().getIntIterator(); rows.hasNext(); ) {
+        RowCursor rows = PrefetchingCursor.of(view, selection.rows(), scoredColumnId);
+        for (int row = rows.next(); row != StoreView.NO_ROW; row = rows.next()) {
             countRow();
-            int row = rows.next();
             Entry entry = entry(row, scorer.applyAsDouble(row));
             if (!Double.isNaN(entry.score())
                     && (worstFirst.size() < limit || order.compare(entry, worstFirst.element()) < 0)) {

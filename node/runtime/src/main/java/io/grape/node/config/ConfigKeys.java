@@ -165,7 +165,7 @@ public final class ConfigKeys {
                     "trailing-mib",
                     MIB,
                     "Journal size above which fewer trailing entries are retained, to bound startup time; "
-                            + "followers that lag further by 5 % of the data receive a snapshot",
+                            + "a lagging follower is allowed another 5 % of the size of the data",
                     config -> config.journal().checkpoint().trailingMib()),
             new ConfigKey(
                     "checkpoint",

@@ -17,6 +17,7 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.PrefetchingCursor;
 import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
@@ -90,12 +91,11 @@ final class SearchReplyWriter {
                 .ef(results.ef())
                 .exact(results.isExact() ? BooleanType.TRUE : BooleanType.FALSE)
                 .hitsCount(results.count());
-        boolean isOnDisk = withPayload || view.hasShardKeys();
-        for (int i = 0; i < results.count() && isOnDisk; i++) {
-            isOnDisk = view.prefetch(results.row(i), withPayload ? Row.PAYLOAD : Column.KEYED_ID.id());
-        }
         int payloadBytes = 0;
         for (int i = 0; i < results.count(); i++) {
+            if (i % PrefetchingCursor.BATCH_ROWS == 0) {
+                prefetch(view, results, i);
+            }
             int row = results.row(i);
             int length = withPayload ? view.read(row, Row.PAYLOAD, stored).length(Row.PAYLOAD) : 0;
             if (payloadBytes + length > MAX_PAYLOAD_BYTES) {
@@ -122,6 +122,14 @@ final class SearchReplyWriter {
                 .putStrategy(strategyName, 0, strategyName.length);
         replies.send(request.sessionId(), frame, reply.limit());
         return ErrorCode.OK;
+    }
+
+    @HotPath
+    private void prefetch(StoreView view, Hits results, int first) {
+        boolean isOnDisk = withPayload || view.hasShardKeys();
+        for (int i = first; i < Math.min(results.count(), first + PrefetchingCursor.BATCH_ROWS) && isOnDisk; i++) {
+            isOnDisk = view.prefetch(results.row(i), withPayload ? Row.PAYLOAD : Column.KEYED_ID.id());
+        }
     }
 
     /** Writes the id that the application gave to a point. */
