@@ -38,14 +38,15 @@ public final class PageProbe {
             if ((int) Libc.MINCORE.invokeExact(start, length, status.address()) != 0) {
                 return -1;
             }
+            int cached = 0;
+            for (int page = 0; page * NativeMemory.PAGE_BYTES < length; page++) {
+                cached += status.get(JAVA_BYTE, page) & 1;
+            }
+            return cached;
         } catch (Throwable e) {
             throw new IllegalStateException("cannot call mincore", e);
+        } finally {
+            Reference.reachabilityFence(status);
         }
-        int cached = 0;
-        for (int page = 0; page * NativeMemory.PAGE_BYTES < length; page++) {
-            cached += status.get(JAVA_BYTE, page) & 1;
-        }
-        Reference.reachabilityFence(status);
-        return cached;
     }
 }
