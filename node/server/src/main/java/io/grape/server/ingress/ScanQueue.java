@@ -23,8 +23,12 @@ import org.jspecify.annotations.Nullable;
  * writes of its session to its group wait behind it, in a <em>lane</em>. The scans at the heads of the lanes take turns. The
  * executor has one slice at a time, so a validation never waits for more.
  *
- * <p>A long scan of an unordered session moves to a side lane for its collection, and later writes by filter follow it there. If the
- * retry of a timed-out delete could overtake it, the delete would remove the points that the application writes next.
+ * <p>A long scan of an unordered session moves to a side lane, so that later writes overtake it. Two kinds follow it instead:
+ *
+ * <ul>
+ *   <li>Writes by filter. If the retry of a delete finished first, the delete would remove what the application writes next.
+ *   <li>Writes sent after it has timed out. They acknowledge its sequence number, so apply would discard it as a duplicate.
+ * </ul>
  *
  * <p>Confined to the ingress thread. Does not allocate while it is empty.
  */
@@ -38,7 +42,7 @@ final class ScanQueue {
     private final Host host;
     private final Replies replies;
     private final long maxHeapBytes;
-    private final Map<LaneKey, Queue<WaitingWrite>> lanes = new HashMap<>();
+    private final Map<LaneKey, Lane> lanes = new HashMap<>();
     private final Queue<Turn> turns = new ArrayDeque<>();
     private final Set<WaitingWrite.Id> waitingIds = new HashSet<>();
     /** A client resends a write while it is being applied, and the duplicate needs no candidates. */
@@ -63,14 +67,21 @@ final class ScanQueue {
         boolean shouldYield();
     }
 
-    private record LaneKey(long sessionId, int groupId, boolean isSide, int collectionId) {
+    private record LaneKey(long sessionId, int groupId, boolean isSide) {
         static LaneKey of(RequestView request, HostedGroup group) {
-            return new LaneKey(request.sessionId(), group.groupId(), false, 0);
+            return new LaneKey(request.sessionId(), group.groupId(), false);
         }
 
-        static LaneKey sideOf(WaitingWrite write) {
-            return new LaneKey(write.id.sessionId(), write.group.groupId(), true, write.request.collectionId());
+        LaneKey side() {
+            return new LaneKey(sessionId, groupId, true);
         }
+    }
+
+    private static final class Lane {
+        final Queue<WaitingWrite> waiting = new ArrayDeque<>();
+
+        /** The sequence number of the write whose scan is in progress. */
+        long headSequence;
     }
 
     /** A scan that has reached the head of its lane. */
@@ -112,7 +123,8 @@ final class ScanQueue {
     }
 
     private boolean offerDuringScan(RequestView request, HostedGroup group) {
-        if (!lanes.containsKey(LaneKey.of(request, group))) {
+        LaneKey key = LaneKey.of(request, group);
+        if (!lanes.containsKey(key) && sideLaneFor(key, request, false) == null) {
             return host.propose(request, group);
         }
         return contains(WaitingWrite.Id.of(request)) || offer(new WaitingWrite(request, group));
@@ -128,7 +140,7 @@ final class ScanQueue {
         }
         LaneKey key = LaneKey.of(write.request, write.group);
         boolean isFirst = !lanes.containsKey(key);
-        if (isFirst && write.scan == null && sideLaneFor(write) == null) {
+        if (isFirst && write.scan == null && sideLaneFor(key, write.request, write.isByFilter) == null) {
             return host.propose(write.request, write.group);
         }
         if (isFull) {
@@ -137,7 +149,7 @@ final class ScanQueue {
         waitingIds.add(write.id);
         bytes += write.request.length();
         heapBytes += heapBytesOf(write);
-        lanes.computeIfAbsent(key, _ -> new ArrayDeque<>()).add(write);
+        lanes.computeIfAbsent(key, _ -> new Lane()).waiting.add(write);
         if (isFirst) {
             advance(key);
         }
@@ -192,22 +204,25 @@ final class ScanQueue {
         if (isFinished) {
             advance(lane);
         } else if (!lane.isSide() && turn.isLong() && host.hasUnorderedWrites(lane.sessionId())) {
-            turn.lane = LaneKey.sideOf(write);
-            lanes.put(turn.lane, new ArrayDeque<>());
+            Lane side = new Lane();
+            side.headSequence = write.request.sequence();
+            turn.lane = lane.side();
+            lanes.put(turn.lane, side);
             advance(lane);
         }
     }
 
     /** Releases the writes of a lane up to the next that needs a scan. */
     private void advance(LaneKey key) {
-        Queue<WaitingWrite> lane = Objects.requireNonNull(lanes.get(key));
-        for (WaitingWrite write = lane.poll(); write != null; write = lane.poll()) {
-            Queue<WaitingWrite> side = key.isSide() ? null : sideLaneFor(write);
+        Lane lane = Objects.requireNonNull(lanes.get(key));
+        for (WaitingWrite write = lane.waiting.poll(); write != null; write = lane.waiting.poll()) {
+            Lane side = sideLaneFor(key, write.request, write.isByFilter);
             if (side != null) {
-                side.add(write);
+                side.waiting.add(write);
             } else if (write.scan == null) {
                 release(write);
             } else {
+                lane.headSequence = write.request.sequence();
                 turns.add(new Turn(write, write.scan, key));
                 return;
             }
@@ -215,8 +230,10 @@ final class ScanQueue {
         lanes.remove(key);
     }
 
-    private @Nullable Queue<WaitingWrite> sideLaneFor(WaitingWrite write) {
-        return write.isByFilter ? lanes.get(LaneKey.sideOf(write)) : null;
+    /** Returns the side lane that a write must follow, if any. */
+    private @Nullable Lane sideLaneFor(LaneKey key, RequestView request, boolean isByFilter) {
+        Lane side = key.isSide() ? null : lanes.get(key.side());
+        return side != null && (isByFilter || request.acknowledgedThrough() >= side.headSequence) ? side : null;
     }
 
     /** Proposes a write, or rejects it and returns false. */

@@ -151,7 +151,7 @@ class AdmissionQueueTest {
     }
 
     @Test
-    void unorderedWriteByFilterDoesNotOvertakeAnotherOfItsCollection() {
+    void unorderedWriteByFilterDoesNotOvertakeAnother() {
         areSearchesLate = true;
         deleteByFilter(UNORDERED, -1);
         deleteByFilter(UNORDERED, -2, Filter.hasId(1));
@@ -162,6 +162,19 @@ class AdmissionQueueTest {
         areSearchesLate = false;
         runTasks();
         assertThat(events).containsExactly("DELETE of 9", "UPDATE of 9 with candidates", "UPDATE of 9 with candidates");
+    }
+
+    @Test
+    void writeThatFollowsATimeoutDoesNotOvertakeTheScan() {
+        areSearchesLate = true;
+        deleteByFilter(UNORDERED, -1);
+        runTasks();
+        new DeleteEncoder().wrap(frame, MessageHeaderEncoder.ENCODED_LENGTH).acknowledgedThrough(1);
+        delete(UNORDERED);
+        areSearchesLate = false;
+        runTasks();
+
+        assertThat(events).containsExactly("UPDATE of 9 with candidates", "DELETE of 9");
     }
 
     @Test
