@@ -84,11 +84,9 @@ public final class MessageAdapter implements AutoCloseable {
     @HotPath
     public int poll(MessageHandler messageHandler, int fragmentLimit) {
         handler = messageHandler;
-        int currentImageCount = subscription.imageCount();
         hasNewImage = false;
         subscription.forEachImage(newImageCheck);
-        if (currentImageCount != imageCount || hasNewImage) {
-            imageCount = currentImageCount;
+        if (subscription.imageCount() != imageCount || hasNewImage) {
             onImagesChanged();
         }
         return subscription.controlledPoll(fragmentHandler, fragmentLimit);
@@ -104,7 +102,10 @@ public final class MessageAdapter implements AutoCloseable {
         closedSessionIds.clear();
         closedSessionIds.addAll(sessionIds);
         sessionIds.clear();
+        // Another thread adds and removes images, so the count must come from the same pass as the ids.
+        imageCount = 0;
         subscription.forEachImage(image -> {
+            imageCount++;
             if (sessionIds.add(image.sessionId()) && !closedSessionIds.contains(image.sessionId())) {
                 availableImageListener.accept(image);
             }

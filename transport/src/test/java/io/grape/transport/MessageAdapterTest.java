@@ -162,7 +162,7 @@ class MessageAdapterTest {
             try (ExclusivePublication replacement = aeron().addExclusivePublication(IPC, streamId)) {
                 Wait.until(
                         "image replaced",
-                        () -> adapter.senderCount() == 1
+                        () -> subscription.imageBySessionId(firstSessionId) == null
                                 && subscription.imageBySessionId(replacement.sessionId()) != null);
                 adapter.poll(this::collect, 10);
                 assertThat(closedSessionIds).containsExactly(firstSessionId);
