@@ -58,6 +58,22 @@ class PayloadIndexSystemTest {
         }
     }
 
+    /** A replica that recovered the earlier schema would delete the index before it replayed the change. */
+    @Test
+    void newIndexOfALargeCollectionCausesACheckpoint() {
+        TestNode single = new TestNode(directory, 16, 1);
+        try (GrapeNode _ = single.launch();
+                GrapeClient client = single.connect()) {
+            client.createCollection("films", CollectionSchema.empty().withVector("words", VectorSpec.bm25()))
+                    .upsert(points(0, 10_000, 0));
+        }
+        try (GrapeNode node = single.launch();
+                GrapeClient client = single.connect()) {
+            client.on("films").createIndex("year", IndexType.INTEGER);
+            Wait.until("a checkpoint", () -> node.checkpointCounters(1).completed() > 0);
+        }
+    }
+
     @Test
     void fieldsScannedByAFollowerAreIndexedOnEveryReplica() {
         try (TestNodes nodes = new TestNodes(directory, CHECKPOINTS)) {

@@ -31,7 +31,7 @@ final class IndexTask implements Runnable {
     private static final long COMMIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long RETRY_DELAY_NS = TimeUnit.SECONDS.toNanos(30);
     private static final int IDLE_TIME_PER_POLL_INTERVAL = 16;
-    private static final int BATCH_ROWS = 1 << 16;
+    static final int BATCH_ROWS = 1 << 16;
 
     /** Fewer changes cost searches too little to justify a flush before {@link #MAX_LAG_NS}. */
     private static final int MIN_EARLY_WRITES = 256;
@@ -55,6 +55,7 @@ final class IndexTask implements Runnable {
     private volatile boolean closed;
 
     private @Nullable LuceneIndex index;
+    private IndexLayout builtLayout = IndexLayout.EMPTY;
     private long lastBatchNs;
     private long lastCommitNs;
     private long lastFailureNs;
@@ -240,11 +241,21 @@ final class IndexTask implements Runnable {
             replacePrevious(null);
         }
         LuceneIndex open = Objects.requireNonNull(index);
-        if (clock.nanoTime() - lastCommitNs >= COMMIT_INTERVAL_NS) {
+        if (hasFinishedLongBuild() || clock.nanoTime() - lastCommitNs >= COMMIT_INTERVAL_NS) {
             open.commit();
             lastCommitNs = clock.nanoTime();
         }
         return open.backlog() > 0;
+    }
+
+    /** Returns true once per layout. After a crash, filters would read the payloads of all uncommitted rows. */
+    private boolean hasFinishedLongBuild() {
+        Published latest = published;
+        if (latest == null || latest.backlog() > 0 || latest.target().equals(builtLayout)) {
+            return false;
+        }
+        builtLayout = latest.target();
+        return rowsRead() > BATCH_ROWS;
     }
 
     private boolean isBatchDue() {

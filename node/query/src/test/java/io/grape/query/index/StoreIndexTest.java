@@ -91,6 +91,20 @@ class StoreIndexTest {
     }
 
     @Test
+    void crashJustAfterALongBuildKeepsTheIndex() {
+        append(POINTS, IndexTask.BATCH_ROWS + 1);
+        fixture.store.checkpoint(0);
+        while (!fixture.task.isBuilt()) {
+            fixture.task.run();
+        }
+        fixture.index.discard();
+        fixture.store.close();
+        fixture.open();
+        fixture.task.run();
+        assertThat(fixture.task.rowsRead()).isZero();
+    }
+
+    @Test
     void cleanRestartReadsNoPayload() {
         fixture.task.run();
         for (int restart = 0; restart < 2; restart++) {

@@ -2,7 +2,7 @@ package io.grape.store.checkpoint;
 
 /** Detects from periodic samples that a large load has been indexed, even if lighter writes continue. Not thread-safe. */
 final class LoadTracker {
-    private static final long LARGE_LOAD_ROWS = 10_000;
+    static final long LARGE_LOAD_ROWS = 10_000;
 
     /** A load has ended once indexing keeps up with the writes at a rate this many times below its peak. */
     private static final int SLOWDOWN_AT_END = 4;

@@ -1,5 +1,6 @@
 package io.grape.store.checkpoint;
 
+import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.MappedStore;
@@ -24,6 +25,8 @@ final class RestartWork {
     private long indexingProgress;
     private long polledAtNs;
     private boolean isLoadIndexed;
+    private Catalog<Collection> saved = Catalog.empty();
+    private boolean isLargeCollectionRedefined;
 
     RestartWork(StateMachine machine) {
         this.machine = machine;
@@ -41,6 +44,8 @@ final class RestartWork {
         savedAppliedWork = machine.appliedWork();
         unsavedRows = 0;
         isLoadIndexed = false;
+        saved = machine.stores().collections();
+        isLargeCollectionRedefined = false;
     }
 
     void poll(long nowNs) {
@@ -58,6 +63,7 @@ final class RestartWork {
                     MappedStore.of(collections.get(i).store()).collection();
             total += vectors.indexingProgress();
             backlogRows += vectors.backlogRows();
+            isLargeCollectionRedefined |= isLargeAndRedefined(collections.get(i));
         }
         // The total falls when a store is dropped or compacted, which causes a checkpoint anyway.
         long rows = Math.max(0, total - indexingProgress);
@@ -67,9 +73,20 @@ final class RestartWork {
         isLoadIndexed |= load.endsWith(rows, backlogRows);
     }
 
-    /** Returns the work since the last checkpoint as a fraction of its limit, or 1 once a large load is indexed. */
+    /** A restart would load the saved schema first, and discard the indexes that were built for the present one. */
+    private boolean isLargeAndRedefined(Collection collection) {
+        Collection earlier = saved.byId(collection.id());
+        return earlier != null
+                && earlier.definition().revision() != collection.definition().revision()
+                && collection.store().size() >= LoadTracker.LARGE_LOAD_ROWS;
+    }
+
+    /**
+     * Returns the work since the last checkpoint as a fraction of its limit, or 1 once a large load is indexed or a large
+     * collection has a new definition.
+     */
     double progress() {
         double applied = (machine.appliedWork() - savedAppliedWork) / MAX_APPLIED_WORK;
-        return isLoadIndexed ? 1 : Math.max(applied, unsavedRows / MAX_INDEXED_ROWS);
+        return isLoadIndexed || isLargeCollectionRedefined ? 1 : Math.max(applied, unsavedRows / MAX_INDEXED_ROWS);
     }
 }
