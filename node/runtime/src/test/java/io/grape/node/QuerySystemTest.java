@@ -527,13 +527,19 @@ class QuerySystemTest {
         return rowsRead(node) - before;
     }
 
+    /** A worker counts the rows of a read after it has sent the reply. */
     private static long rowsRead(EmbeddedGrape node) {
+        Wait.until("idle query workers", () -> metric(node, "grape_queries_pending") == 0);
+        return metric(node, "grape_rows_read_total");
+    }
+
+    private static long metric(EmbeddedGrape node, String name) {
         return node.node()
                 .statusPages()
                 .get("/metrics", "")
                 .body()
                 .lines()
-                .filter(line -> line.startsWith("grape_rows_read_total "))
+                .filter(line -> line.startsWith(name + " "))
                 .mapToLong(line -> (long) Double.parseDouble(line.split(" ")[1]))
                 .sum();
     }
