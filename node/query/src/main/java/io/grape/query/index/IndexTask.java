@@ -309,6 +309,7 @@ final class IndexTask implements Runnable {
     }
 
     private void closeFiles() {
+        builtLayout = IndexLayout.EMPTY;
         publish(null);
         replacePrevious(null);
         if (index != null) {
