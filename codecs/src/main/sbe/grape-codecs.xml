@@ -342,7 +342,7 @@
         <data name="name" id="9" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
         <data name="schema" id="11" type="varStringEncoding" description="JSON body that creates a collection in the Qdrant REST API"/>
     </sbe:message>
-    <sbe:message name="DropCollection" id="21" description="Deletes a collection and its points">
+    <sbe:message name="DropCollection" id="21" description="Drops a collection, or removes a dropped one">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
@@ -350,6 +350,24 @@
         <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
         <field name="collectionId" id="6" type="int32" description="Collection id"/>
         <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="droppedAtMs" id="20" type="int64" description="Set by the leader: its clock, in ms since the epoch"/>
+        <field name="retentionMs" id="21" type="int64" description="Set by the leader: how long a dropped collection is kept"/>
+        <field name="droppedRevision" id="8" type="int64" description="Revision of the dropped collection to remove; 0 = the collection is live"/>
+        <field name="isPermanent" id="9" type="BooleanType" description="Whether to delete the points at once"/>
+    </sbe:message>
+    <sbe:message name="UndropCollection" id="580" description="Brings a dropped collection back under a name">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
+        <data name="name" id="8" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
+    </sbe:message>
+    <sbe:message name="RemoveDropped" id="581" description="Log command: deletes a dropped collection for good">
+        <field name="droppedRevision" id="1" type="int64" description="Revision of its definition; the command has no effect on another"/>
+        <field name="collectionId" id="2" type="int32" description="Collection id"/>
     </sbe:message>
     <sbe:message name="Upsert" id="22" description="Inserts or replaces a batch of points atomically">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -440,6 +458,7 @@
         <field name="consistency" id="4" type="Consistency" description="Consistency level"/>
         <field name="groupId" id="5" type="int32" description="Target group; null = the metadata group, which stores no points"/>
         <field name="timeoutMs" id="20" type="int32" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="listsDropped" id="7" type="BooleanType" description="Whether to list the dropped collections instead of the live ones"/>
         <data name="name" id="6" type="varStringEncoding" description="Name or alias of the one collection to list; empty = all; ignored by data groups"/>
     </sbe:message>
     <sbe:message name="Status" id="27" description="Reads the local status of a node and one of its replicas">
@@ -597,6 +616,7 @@
             <field name="points" id="10" type="int64" description="Number of live points"/>
             <field name="unindexedVectors" id="7" type="int64" description="Vectors not yet in a graph"/>
             <field name="unindexedPayloads" id="8" type="int64" description="Rows not yet in the payload indexes"/>
+            <field name="bytes" id="9" type="int64" description="Stored size of the points, without indexes"/>
             <data name="definition" id="11" type="varStringEncoding" description="JSON definition; empty from a data group"/>
         </group>
         <data name="automaticIndexes" id="14" type="varStringEncoding" description="JSON object with the paths of the automatic payload indexes by collection id; empty if there are none"/>
@@ -1020,6 +1040,9 @@
         <field name="collectionId" id="6" type="int32" description="Collection id"/>
         <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
         <field name="mayReplace" id="9" type="BooleanType" description="Whether to drop the collection that has the name, inherit its aliases, and take the listed aliases from other collections"/>
+        <field name="droppedAtMs" id="20" type="int64" description="Set by the leader: its clock, in ms since the epoch"/>
+        <field name="retentionMs" id="21" type="int64" description="Set by the leader: how long a dropped collection is kept"/>
+        <field name="emptyCollectionId" id="22" type="int32" description="A collection that is not kept if it is the replaced one; 0 = none"/>
         <group name="aliases" id="10" dimensionType="groupSizeEncoding" description="Aliases to add">
             <data name="alias" id="11" type="varStringEncoding" description="Alias of 1 to 255 characters"/>
         </group>

@@ -23,6 +23,7 @@ import io.grape.codecs.sbe.ImportRowsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -199,6 +200,10 @@ public final class ChangeFeed {
                 DropCollectionDecoder drop =
                         new DropCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.DROPPED, drop.collectionId(), "", List.of());
+            }
+            case UndropCollectionDecoder.TEMPLATE_ID -> {
+                var undrop = new UndropCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                yield new Change(position, Change.Kind.UNDROPPED, undrop.collectionId(), undrop.name(), List.of());
             }
             case AlterCollectionDecoder.TEMPLATE_ID ->
                 new Change(

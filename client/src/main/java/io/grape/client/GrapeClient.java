@@ -163,13 +163,35 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Permanently deletes a collection with its points and aliases, and waits until every group has done so.
+     * Drops a collection with its aliases, and waits until every group has done so. Unless it is empty, it can be
+     * {@linkplain #undropCollection brought back} for a time.
      *
      * @param name the collection's own name; an alias is not accepted
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
      */
     public void dropCollection(String name) {
-        catalog.drop(name);
+        catalog.drop(name, false);
+    }
+
+    /** Like {@link #dropCollection}, but deletes the points at once. Collections dropped earlier are not affected. */
+    public void dropCollectionPermanently(String name) {
+        catalog.drop(name, true);
+    }
+
+    /** Returns the dropped collections that can still be brought back, latest first. Their definitions have the times. */
+    public List<CollectionInfo> listDroppedCollections() {
+        return catalog.listDropped("");
+    }
+
+    /**
+     * Brings back the latest dropped collection of a name, without copying points.
+     *
+     * @param newName its name from now on; if that equals {@code name}, it also regains those of its aliases that are free
+     * @throws GrapeException with {@code UNKNOWN_COLLECTION} if none is kept, or {@code COLLECTION_EXISTS} if the new name
+     *     is in use
+     */
+    public CollectionClient undropCollection(String name, String newName) {
+        return on(catalog.undrop(name, newName));
     }
 
     /** Returns all collections with their point counts, using a linearizable read. */

@@ -42,7 +42,7 @@ class ChangeFeedScenario extends ClientFixture {
         frames.add(encode(request.upsert(WORDS, batch, null)));
         frames.add(encode(request.delete(WORDS, new long[] {1, 9}, null)));
         frames.add(encode(request.renameCollection(WORDS, "names")));
-        frames.add(encode(request.dropCollection(WORDS)));
+        frames.add(encode(request.dropCollection(WORDS, false)));
         return frames;
     }
 

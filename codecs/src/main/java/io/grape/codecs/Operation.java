@@ -38,6 +38,7 @@ import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
+import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateReplyDecoder;
@@ -176,6 +177,15 @@ public enum Operation {
             Routing.METADATA,
             Merge.NONE,
             "collection"),
+
+    /** Brings a dropped collection back. */
+    UNDROP_COLLECTION(
+            UndropCollectionDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE),
 
     /** Renames a collection. */
     RENAME_COLLECTION(

@@ -170,7 +170,7 @@ final class SoakLoad implements AutoCloseable {
             }
             String name = "visit-" + random.nextInt(3);
             client.createCollection(name, DIMENSION, Metric.DOT).upsert(point(1, random));
-            client.dropCollection(name);
+            client.dropCollectionPermanently(name);
             return "create and drop collection";
         }
     }

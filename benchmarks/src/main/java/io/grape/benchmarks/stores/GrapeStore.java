@@ -35,7 +35,7 @@ final class GrapeStore implements VectorStore {
 
     /** Replaces the collection with an empty one. */
     void clear() {
-        cluster.client().dropCollection(COLLECTION);
+        cluster.client().dropCollectionPermanently(COLLECTION);
         collection = cluster.createCollection(COLLECTION, set).api();
     }
 

@@ -19,16 +19,18 @@ import java.util.List;
  * @param unindexedVectors number of vectors that the group leaders have yet to add to their graphs
  * @param unindexedPayloads number of rows that the group leaders have yet to add to their payload indexes
  * @param automaticIndexes sorted paths of the payload fields that some group leader indexes because filters scanned them
+ * @param bytes stored size of one copy of the points, without indexes
  */
 public record CollectionInfo(
         CollectionDefinition definition,
         long points,
         long unindexedVectors,
         long unindexedPayloads,
-        List<String> automaticIndexes) {
-    /** Describes a collection without automatic indexes. */
+        List<String> automaticIndexes,
+        long bytes) {
+    /** Describes a collection without automatic indexes or a size. */
     public CollectionInfo(CollectionDefinition definition, long points, long unindexedVectors, long unindexedPayloads) {
-        this(definition, points, unindexedVectors, unindexedPayloads, List.of());
+        this(definition, points, unindexedVectors, unindexedPayloads, List.of(), 0);
     }
     /** Returns the id, which the cluster never reuses and a rename does not affect. */
     public int id() {

@@ -43,6 +43,8 @@ public record Change(
         CREATED,
         /** A collection and its points were dropped. */
         DROPPED,
+        /** A dropped collection was brought back with its id and points, which the feed does not repeat. */
+        UNDROPPED,
         /** A collection was renamed. */
         RENAMED,
         /** A restore gave a collection its name and aliases, and dropped any collection that had the name. */

@@ -26,6 +26,11 @@ public final class CatalogCodec {
                 .put("revision", definition.revision())
                 .put("version", schema.version())
                 .put("next_column", schema.nextColumnId());
+        CollectionDefinition.Drop drop = definition.drop();
+        if (drop != null) {
+            tree.put("dropped_ms", drop.time().toEpochMilli())
+                    .put("kept_until_ms", drop.keptUntil().toEpochMilli());
+        }
         ObjectNode ids = tree.putObject("columns");
         schema.columns().forEach(column -> ids.put(column.name(), column.id()));
         ObjectNode body = SchemaCodec.encode(schema);

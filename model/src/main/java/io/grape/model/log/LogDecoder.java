@@ -12,6 +12,7 @@ import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.update.Update;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -71,12 +72,18 @@ public final class LogDecoder {
                 body.options(),
                 body.sharding(),
                 body.expiryField());
+        CollectionDefinition.Drop drop = in.node().has("dropped_ms")
+                ? new CollectionDefinition.Drop(
+                        Instant.ofEpochMilli(in.get("dropped_ms").integer()),
+                        Instant.ofEpochMilli(in.get("kept_until_ms").integer()))
+                : null;
         return new CollectionDefinition(
                 in.get("id").count(),
                 in.get("name").string(),
                 in.get("aliases").list(Input::string),
                 schema,
-                in.get("revision").integer());
+                in.get("revision").integer(),
+                drop);
     }
 
     private static SchemaChange change(Input in) {

@@ -1,7 +1,9 @@
 package io.grape.model.schema;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A collection's entry in the catalog.
@@ -11,11 +13,31 @@ import java.util.stream.Stream;
  * @param aliases the aliases that point at the collection, sorted
  * @param schema the current schema
  * @param revision metadata log index of the last change to this definition
+ * @param drop when the collection was dropped, or null if it is live; the names of a dropped collection are free
  */
-public record CollectionDefinition(int id, String name, List<String> aliases, CollectionSchema schema, long revision) {
+public record CollectionDefinition(
+        int id,
+        String name,
+        List<String> aliases,
+        CollectionSchema schema,
+        long revision,
+        @Nullable Drop drop) {
+    /**
+     * The period during which a dropped collection can be brought back, by the clock of the metadata leader.
+     *
+     * @param time when it was dropped
+     * @param keptUntil when it is removed at the latest
+     */
+    public record Drop(Instant time, Instant keptUntil) {}
+
     public CollectionDefinition {
         Names.checkCollection(name);
         aliases = aliases.stream().sorted().toList();
+    }
+
+    /** Defines a live collection. */
+    public CollectionDefinition(int id, String name, List<String> aliases, CollectionSchema schema, long revision) {
+        this(id, name, aliases, schema, revision, null);
     }
 
     /** Returns the first revision of a collection that has only a dense default vector. */
@@ -29,21 +51,31 @@ public record CollectionDefinition(int id, String name, List<String> aliases, Co
     }
     /** Returns a copy with the given name. */
     public CollectionDefinition name(String name) {
-        return new CollectionDefinition(id, name, aliases, schema, revision);
+        return new CollectionDefinition(id, name, aliases, schema, revision, drop);
     }
 
     /** Returns a copy with the given aliases. */
     public CollectionDefinition aliases(List<String> aliases) {
-        return new CollectionDefinition(id, name, aliases, schema, revision);
+        return new CollectionDefinition(id, name, aliases, schema, revision, drop);
     }
 
     /** Returns a copy with the given schema. */
     public CollectionDefinition schema(CollectionSchema schema) {
-        return new CollectionDefinition(id, name, aliases, schema, revision);
+        return new CollectionDefinition(id, name, aliases, schema, revision, drop);
     }
 
     /** Returns a copy with the given revision. */
     public CollectionDefinition revision(long revision) {
-        return new CollectionDefinition(id, name, aliases, schema, revision);
+        return new CollectionDefinition(id, name, aliases, schema, revision, drop);
+    }
+
+    /** Returns a copy that is dropped, or live if the argument is null. */
+    public CollectionDefinition drop(@Nullable Drop drop) {
+        return new CollectionDefinition(id, name, aliases, schema, revision, drop);
+    }
+
+    /** Returns whether the collection has been dropped, but not yet removed. */
+    public boolean isDropped() {
+        return drop != null;
     }
 }

@@ -2,8 +2,10 @@ package io.grape.cli;
 
 import io.grape.client.GrapeClient;
 import io.grape.client.collection.CollectionInfo;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,9 +48,18 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             description = "Lists all collections.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection list --json")
-    int list(@Mixin ClientOptions options, @Mixin OutputOptions output) {
+    int list(
+            @Option(
+                            names = "--dropped",
+                            description = "List the dropped collections that can be brought back, latest first")
+                    boolean listsDropped,
+            @Mixin ClientOptions options,
+            @Mixin OutputOptions output) {
         return withClient(
-                options, client -> CollectionReport.list(new ResultPrinter(spec, output), client.listCollections()));
+                options,
+                client -> CollectionReport.list(
+                        new ResultPrinter(spec, output),
+                        listsDropped ? client.listDroppedCollections() : client.listCollections()));
     }
 
     @Command(
@@ -78,21 +89,47 @@ final class CollectionCommand extends BaseCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Permanently deletes a collection and all its points.",
+            description = "Drops a collection. 'undrop' can bring it back, by default for 24 hours.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection drop words --yes")
     int drop(
             @Parameters(paramLabel = "NAME", description = "Collection name") String name,
-            @Option(names = "--yes", required = true, description = "Confirm the deletion, which cannot be undone")
-                    boolean confirmed,
+            @Option(names = "--yes", required = true, description = "Confirm the drop") boolean confirmed,
+            @Option(names = "--permanent", description = "Delete the points at once, which cannot be undone")
+                    boolean isPermanent,
             @Mixin ClientOptions options) {
         if (!confirmed) {
             throw new ParameterException(
-                    spec.commandLine(), "Dropping a collection cannot be undone; pass --yes to confirm");
+                    spec.commandLine(), "Dropping a collection takes it out of service; pass --yes to confirm");
         }
-        int exitCode = withClient(options, client -> client.dropCollection(name));
+        int exitCode = withClient(options, client -> {
+            if (isPermanent) {
+                client.dropCollectionPermanently(name);
+            } else {
+                client.dropCollection(name);
+            }
+        });
         out().println("Dropped collection " + name);
         return exitCode;
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Brings back the latest dropped collection of a name.",
+            footerHeading = "%nExamples:%n",
+            footer = "  grape collection undrop words --as old-words")
+    int undrop(
+            @Parameters(paramLabel = "NAME", description = "Name at the time of the drop") String name,
+            @Option(names = "--as", paramLabel = "NEW", description = "Use this name, without the former aliases")
+                    @Nullable
+                    String newName,
+            @Mixin ClientOptions options,
+            @Mixin OutputOptions output) {
+        return show(
+                options,
+                output,
+                client -> client.undropCollection(name, Objects.requireNonNullElse(newName, name))
+                        .info());
     }
 
     /** Runs a request and prints the collection that it returns. */

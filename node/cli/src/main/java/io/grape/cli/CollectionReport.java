@@ -3,10 +3,12 @@ package io.grape.cli;
 import io.grape.client.collection.CollectionInfo;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorColumn;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +42,12 @@ final class CollectionReport {
             json.put("dimension", collection.dimension())
                     .set("metric", Trees.scalar(collection.metric()))
                     .set("elementType", Trees.scalar(vector.spec().datatype()));
+        }
+        CollectionDefinition.Drop drop = collection.definition().drop();
+        if (drop != null) {
+            json.put("droppedAt", drop.time().toString())
+                    .put("keptUntil", drop.keptUntil().toString())
+                    .put("bytes", collection.bytes());
         }
         return json.put("points", collection.points());
     }
@@ -84,6 +92,17 @@ final class CollectionReport {
     }
 
     private static String row(CollectionInfo collection) {
+        CollectionDefinition.Drop drop = collection.definition().drop();
+        if (drop != null) {
+            return String.format(
+                    Locale.ROOT,
+                    "%-24s dropped %s, kept until %s  %,d points, %,d bytes",
+                    collection.name(),
+                    drop.time().truncatedTo(ChronoUnit.SECONDS),
+                    drop.keptUntil().truncatedTo(ChronoUnit.SECONDS),
+                    collection.points(),
+                    collection.bytes());
+        }
         VectorColumn vector = collection.schema().denseDefault();
         if (vector == null) {
             return String.format(

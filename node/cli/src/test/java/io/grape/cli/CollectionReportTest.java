@@ -26,7 +26,7 @@ class CollectionReportTest {
         CollectionReport.describe(
                 new ResultPrinter(command.getCommandSpec(), options),
                 new CollectionInfo(
-                        CollectionDefinition.of(1, "chunks", 2, Metric.DOT), 0, 0, 0, List.of("metadata.source")));
+                        CollectionDefinition.of(1, "chunks", 2, Metric.DOT), 0, 0, 0, List.of("metadata.source"), 0));
         return out.toString();
     }
 }

@@ -55,7 +55,7 @@ public final class AutomaticIndexAgent implements Agent {
                 boolean isNewLeader = !Objects.equals(lastLeaders.put(group.groupId(), leader), leader);
                 group.data()
                         .catalog()
-                        .all()
+                        .live()
                         .forEach(collection -> report(group.groupId(), leader, isNewLeader, collection));
             }
         }
@@ -92,7 +92,7 @@ public final class AutomaticIndexAgent implements Agent {
         if (group == null) {
             return;
         }
-        Collection collection = group.state().stores().collections().byId(report.collectionId());
+        Collection collection = group.state().stores().collections().live(report.collectionId());
         if (collection != null) {
             byte[] fields = new byte[report.fieldsLength()];
             report.getFields(fields, 0, fields.length);

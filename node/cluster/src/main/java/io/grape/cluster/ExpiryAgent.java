@@ -118,7 +118,7 @@ public final class ExpiryAgent implements Agent {
 
         GroupExpiry(HostedGroup group) {
             this.group = group;
-            this.scans = new PerReplica<>(() -> group.data().catalog().all(), this::newScan);
+            this.scans = new PerReplica<>(() -> group.data().catalog().live(), this::newScan);
         }
 
         private Optional<ExpiryScan> newScan(Collection collection) {

@@ -25,8 +25,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,9 +106,29 @@ class ScopedKeyTest {
                         "GET /aliases",
                         "POST /collections/aliases",
                         "GET /grape/v1/collections",
+                        "GET /grape/v1/dropped",
                         "POST /grape/v1/filter",
                         "GET /grape/v1/caller",
                         "GET /grape/v1/openapi.yaml");
+    }
+
+    @Test
+    void undropNeedsBothNamesInScope() {
+        for (String name : List.of("mine-dropped", "theirs-dropped")) {
+            admin.createCollection(name, 1, Metric.DOT).upsert(Point.of(1, new float[] {1}));
+            admin.dropCollection(name);
+        }
+        assertThat(tenant.listDroppedCollections())
+                .map(CollectionInfo::name)
+                .contains("mine-dropped")
+                .doesNotContain("theirs-dropped");
+        assertThatThrownBy(() -> tenant.undropCollection("theirs-dropped", "mine-now"))
+                .hasMessageContaining("limited to");
+        assertThatThrownBy(() -> tenant.undropCollection("mine-dropped", "other"))
+                .hasMessageContaining("limited to");
+        assertThat(tenant.undropCollection("mine-dropped", "mine-again").count().points())
+                .isOne();
+        tenant.dropCollectionPermanently("mine-again");
     }
 
     @Test
@@ -220,8 +242,9 @@ class ScopedKeyTest {
     void changeFeedOmitsOtherCollections() {
         assertThat(changedCollections(admin))
                 .contains(admin.collection("theirs").info().id());
-        assertThat(changedCollections(tenant))
-                .containsOnly(admin.collection("mine").info().id());
+        Set<Integer> changed = new HashSet<>(changedCollections(tenant));
+        tenant.listDroppedCollections().forEach(own -> changed.remove(own.id()));
+        assertThat(changed).containsOnly(admin.collection("mine").info().id());
     }
 
     private static List<Integer> changedCollections(GrapeClient client) {

@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import io.grape.cluster.AutomaticIndexAgent;
+import io.grape.cluster.DroppedCollectionReaper;
 import io.grape.cluster.ExpiryAgent;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.health.DutyCycles;
@@ -38,6 +39,7 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.GroupTable;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
+import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.ClusterIdFilter;
@@ -223,7 +225,7 @@ final class NodeBuilder {
         BooleanSupplier isWarm = groups.metadata().status().lastIndex() == 0 ? () -> true : warmCheck(stores);
         var expiry = new ExpiryAgent(groups::dataGroups, clock, SystemEpochClock.INSTANCE);
         Agent expiryProposer = expiry.proposingAgent(Proposer.into(node.rings()));
-        startBackgroundThreads(stores, storage, agents.monitoring(), expiry, node, threads);
+        startBackgroundThreads(stores, storage, agents.monitoring(), expiry, link, node, threads);
         node.pipelines().forEach(pipeline -> pipeline.consensus().placement().setWarmCheck(isWarm));
         HealthMonitor health = healthMonitor(groups, agents, addPipelines(node, syncAgents, ingress, threads), link);
         var indexReports = new AutomaticIndexAgent(groups, link, clock);
@@ -384,6 +386,7 @@ final class NodeBuilder {
             FileReplicaStorage storage,
             MonitorComponents monitor,
             ExpiryAgent expiry,
+            PeerSender peers,
             NodeAssembly node,
             NodeThreads nodeThreads) {
         HostedGroups groups = node.groups();
@@ -398,12 +401,20 @@ final class NodeBuilder {
                 groups::dataGroups, files, (long) config.operation().scrubMibPerSecond() << 20, clock);
         telemetry.register(scrubber, groups, node.pipelines());
         stores.indexAgents().forEach(builder -> nodeThreads.start(builder, nodeThreads.index(groupCount)));
+        var reaper = new DroppedCollectionReaper(
+                groups,
+                telemetry.budget(),
+                config.limits(),
+                node.metadataProposer(peers),
+                clock,
+                SystemEpochClock.INSTANCE);
         nodeThreads.startMonitor(
                 NodeThreads.composite(
                         monitor.agent().roleName(),
                         List.of(
                                 monitor.agent(),
                                 expiry,
+                                reaper,
                                 scrubber,
                                 telemetry.budget().disk())),
                 () -> monitor.agent().isScanning() || expiry.isBusy(),
@@ -469,7 +480,8 @@ final class NodeBuilder {
                 workload.pressure(),
                 threads::withRole,
                 threads.startExecutor("admission", admissionCycles),
-                telemetry.budget().disk());
+                telemetry.budget().disk(),
+                SystemEpochClock.INSTANCE);
     }
 
     private FileReplicaStorage replicaStorage(

@@ -137,6 +137,7 @@ class DamagedPointSystemTest {
 
         Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
         client.dropCollection("other");
+        Wait.until("its removal", () -> client.listDroppedCollections().isEmpty());
         client.on("PAYLOAD").upsert(point(DAMAGED));
         client.bulk().upsert(client.collection("DENSE").info(), new PointBatch(2).add(DAMAGED, new float[2]));
         client.on("NAMED").update(Update.delete(Selector.ids(DAMAGED)));

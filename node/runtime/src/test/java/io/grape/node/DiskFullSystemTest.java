@@ -101,6 +101,24 @@ class DiskFullSystemTest {
     }
 
     @Test
+    void droppedCollectionIsRemovedBeforeTheDiskIsFull() throws IOException {
+        try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
+            GrapeClient client = grape.client();
+            assertThat(tryUpsert(
+                            client,
+                            client.createCollection("points", DIMENSION, Metric.DOT)
+                                    .info(),
+                            1))
+                    .isTrue();
+            Wait.until("the journal's spare segment", () -> directory.toFile().getUsableSpace() >> 20 < 200 - 2 * 64);
+            client.dropCollection("points");
+            assertThat(client.listDroppedCollections()).hasSize(1);
+            disk.leaveFree(50);
+            Wait.until("its removal", () -> client.listDroppedCollections().isEmpty());
+        }
+    }
+
+    @Test
     void writesAndHealthChangeAtTheConfiguredThreshold() throws IOException {
         // The default limit on writes in flight exceeds the free space.
         var settings = Map.of("GRAPE_THREADING", "shared", "GRAPE_JOURNAL_MIN_FREE_MIB", "48");

@@ -145,7 +145,7 @@ class PayloadIndexSystemTest {
                         "a snapshot", () -> nodes.node(3).checkpointCounters(1).installed() > 0);
                 awaitIndexedAnswer(nodes, 3);
                 assertThat(indexedStores(nodes)).hasSize(1);
-                client.dropCollection("films");
+                client.dropCollectionPermanently("films");
                 Wait.until("the files to be deleted", () -> indexedStores(nodes).isEmpty());
             }
         }

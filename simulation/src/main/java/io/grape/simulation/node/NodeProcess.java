@@ -106,7 +106,8 @@ final class NodeProcess {
                 new ClientPressure(),
                 _ -> List.of(),
                 Runnable::run,
-                DiskSpaceMonitor.UNLIMITED));
+                DiskSpaceMonitor.UNLIMITED,
+                () -> 0));
         migrationBugs = new MigrationBugInjector(node.groups(), ring, defect);
         maintenance = JournalMaintenance.of(journal, pipeline.table());
         // Without the registrar, the cluster would stay at the initial feature version.

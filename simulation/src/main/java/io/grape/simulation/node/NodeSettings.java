@@ -75,7 +75,7 @@ public record NodeSettings(
 
     static final RaftLimits RAFT = new RaftLimits(16, 2048, 8, 16 << 10, 32 << 10, 64, 2048);
     static final PipelineConfig PIPELINE = new PipelineConfig(5 * MS, 300 * MS, 64, 4 << 10);
-    static final NodeLimits LIMITS = new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 8, 32 << 10, 1 << 30, 1 << 30);
+    static final NodeLimits LIMITS = new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 8, 32 << 10, 1 << 30, 1 << 30, 0);
     /** Short enough that disconnected clients expire within a run. */
     static final int CLIENT_EXPIRY_MS = 3_200;
 

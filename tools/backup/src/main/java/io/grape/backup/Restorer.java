@@ -108,7 +108,7 @@ final class Restorer {
     private CollectionInfo createStaging(Manifest.Entry entry) {
         String target = entry.definition().name();
         String name = isScoped ? SCOPED_STAGING_PREFIX + target : STAGING_PREFIX + hash(runner + target);
-        client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
+        client.findCollection(name).ifPresent(_ -> client.dropCollectionPermanently(name));
         return client.createNewCollection(name, entry.definition().schema().withoutExpiry())
                 .info();
     }
@@ -124,7 +124,7 @@ final class Restorer {
     private void dropIfPresent(CollectionInfo collection) {
         client.findCollection(collection.name())
                 .filter(current -> current.id() == collection.id())
-                .ifPresent(current -> client.dropCollection(current.name()));
+                .ifPresent(current -> client.dropCollectionPermanently(current.name()));
     }
 
     private static String hash(String name) {

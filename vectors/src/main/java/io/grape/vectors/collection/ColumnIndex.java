@@ -27,6 +27,7 @@ final class ColumnIndex {
     private final Consumer<VectorsException> corruptionHandler;
     private volatile @Nullable GraphIndexer indexer;
     private volatile IndexState state;
+    private volatile boolean isPaused;
     private volatile boolean checkpointRequested;
     private boolean backlogWarningLogged;
 
@@ -159,11 +160,18 @@ final class ColumnIndex {
     /** Returns {@link GraphIndexer#isReadyForSearches}, or true if no graph is being built. Builder thread only. */
     boolean isReadyForSearches() {
         GraphIndexer graphIndexer = indexer;
-        return graphIndexer == null || state != IndexState.BUILDING || graphIndexer.isReadyForSearches();
+        return graphIndexer == null || isPaused || state != IndexState.BUILDING || graphIndexer.isReadyForSearches();
+    }
+
+    void setPaused(boolean value) {
+        isPaused = value;
     }
 
     /** Returns whether indexing may proceed. The policy applies only while a graph is being built. */
     boolean mayIndex(IndexingPolicy policy) {
+        if (isPaused) {
+            return false;
+        }
         if (state != IndexState.BUILDING) {
             return true;
         }

@@ -151,6 +151,13 @@ public final class VectorCollection implements AutoCloseable {
         return store.hasCapacityFor(points, payloadBytes);
     }
 
+    /** Stops or resumes the background building of the present columns' graphs. */
+    public void setIndexingPaused(boolean isPaused) {
+        for (ColumnIndex index : indexes) {
+            index.setPaused(isPaused);
+        }
+    }
+
     /** Sets the receiver of corruption that an indexing thread finds in the rows. By default, it is rethrown. */
     public void setCorruptionHandler(Consumer<VectorsException> handler) {
         corruptionHandler = handler;

@@ -16,6 +16,7 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.Sharding;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +66,7 @@ public final class CatalogClient {
     }
 
     public List<CollectionInfo> list() {
-        return fetch("").collections();
+        return fetch("", false).collections();
     }
 
     /** Like {@link #list}, but waits until every group has that catalog. */
@@ -118,7 +119,7 @@ public final class CatalogClient {
         return commit(router.request().createCollection(name, schema, mustBeNew), () -> get(name));
     }
 
-    public void drop(String name) {
+    public void drop(String name, boolean isPermanent) {
         CollectionInfo info = get(name);
         if (!info.name().equals(name)) {
             throw new GrapeException(
@@ -126,7 +127,41 @@ public final class CatalogClient {
                     "'" + name + "' is an alias; delete the alias, or drop collection '" + info.name()
                             + "' by its own name");
         }
-        commit(router.request().dropCollection(info), () -> awaitPropagation(name));
+        commit(router.request().dropCollection(info, isPermanent || isEmpty(info)), () -> awaitPropagation(name));
+    }
+
+    /** An empty collection is not kept, or recreating a collection twice would hide the one that has the points. */
+    private static boolean isEmpty(CollectionInfo info) {
+        return info.points() == 0 && info.bytes() == 0;
+    }
+
+    /** Returns the dropped collections of a name, or all if it is empty, latest first. */
+    public List<CollectionInfo> listDropped(String name) {
+        return awaitPropagation(name, true).collections().stream()
+                .filter(info -> name.isEmpty() || info.name().equals(name))
+                .sorted(Comparator.comparingLong(info -> -info.definition().revision()))
+                .toList();
+    }
+
+    public CollectionInfo undrop(String name, String newName) {
+        Names.checkCollection(name);
+        Names.checkCollection(newName);
+        List<CollectionInfo> dropped = listDropped(name);
+        if (dropped.isEmpty()) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_COLLECTION,
+                    "no dropped collection is named '" + name
+                            + "'; see 'grape collection list --dropped'. One that was empty, or has been removed, can only be restored from a backup");
+        }
+        return commit(router.request().undropCollection(dropped.getFirst(), newName), () -> get(newName));
+    }
+
+    /** Removes the dropped collections of a name for good, and returns their number. */
+    public int removeDropped(String name) {
+        Names.checkCollection(name);
+        List<CollectionInfo> dropped = listDropped(name);
+        dropped.forEach(info -> commit(router.request().dropCollection(info, true), () -> awaitPropagation(name)));
+        return dropped.size();
     }
 
     public CollectionInfo rename(CollectionInfo info, String name) {
@@ -135,7 +170,11 @@ public final class CatalogClient {
     }
 
     public CollectionInfo publish(CollectionInfo info, PublishRequest request) {
-        return commit(router.request().publishCollection(info, request), () -> get(request.name()));
+        int emptyId = find(request.name())
+                .filter(CatalogClient::isEmpty)
+                .map(CollectionInfo::id)
+                .orElse(0);
+        return commit(router.request().publishCollection(info, request, emptyId), () -> get(request.name()));
     }
 
     public CollectionInfo alter(CollectionInfo info, List<SchemaChange> changes) {
@@ -163,19 +202,24 @@ public final class CatalogClient {
         }
     }
 
-    private Listing fetch(String name) {
+    private Listing fetch(String name, boolean listsDropped) {
         for (int attempt = 1; ; attempt++) {
-            Listing listing = router.await(router.request().listCollections(name), ReplyDecoder::collections);
+            Listing listing =
+                    router.await(router.request().listCollections(name, listsDropped), ReplyDecoder::collections);
             if (listing.minRevision() != CollectionsGather.OUTDATED || attempt == MAX_FETCH_ATTEMPTS) {
                 return listing;
             }
         }
     }
 
-    /** Returns a listing whose revision has reached every group. */
     private Listing awaitPropagation(String name) {
+        return awaitPropagation(name, false);
+    }
+
+    /** Returns a listing whose revision has reached every group. */
+    private Listing awaitPropagation(String name, boolean listsDropped) {
         long deadlineNs = System.nanoTime() + router.timeoutNs();
-        Listing first = fetch(name);
+        Listing first = fetch(name, listsDropped);
         Listing latest = first;
         while (latest.minRevision() < first.revision()) {
             if (System.nanoTime() - deadlineNs >= 0) {
@@ -185,7 +229,7 @@ public final class CatalogClient {
                                 + " is committed, but did not reach every group before the deadline; look the collection up to keep waiting");
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
-            latest = fetch(name);
+            latest = fetch(name, listsDropped);
         }
         return latest.minRevision() >= latest.revision() ? latest : first;
     }

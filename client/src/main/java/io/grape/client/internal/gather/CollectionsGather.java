@@ -20,10 +20,11 @@ public final class CollectionsGather extends Gather {
     /** Replaces {@code minRevision} if counts are missing, because a group has already dropped a listed collection. */
     public static final long OUTDATED = -1;
 
-    private record Counts(long points, long unindexedVectors, long unindexedPayloads) {
+    private record Counts(long points, long bytes, long unindexedVectors, long unindexedPayloads) {
         Counts plus(Counts other) {
             return new Counts(
                     points + other.points,
+                    bytes + other.bytes,
                     unindexedVectors + other.unindexedVectors,
                     unindexedPayloads + other.unindexedPayloads);
         }
@@ -60,7 +61,7 @@ public final class CollectionsGather extends Gather {
             } else {
                 counts.merge(
                         entry.collectionId(),
-                        new Counts(entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()),
+                        new Counts(entry.points(), entry.bytes(), entry.unindexedVectors(), entry.unindexedPayloads()),
                         Counts::plus);
                 entry.skipDefinition();
                 ids.add(entry.collectionId());
@@ -82,10 +83,11 @@ public final class CollectionsGather extends Gather {
         merged.groupId(groupId).index(index).revision(revision).minRevision(isCurrent ? minRevision : OUTDATED);
         CollectionsReplyEncoder.CollectionsEncoder out = merged.collectionsCount(definitions.size());
         definitions.forEach((id, definition) -> {
-            Counts sum = counts.getOrDefault(id, new Counts(0, 0, 0));
+            Counts sum = counts.getOrDefault(id, new Counts(0, 0, 0, 0));
             out.next()
                     .collectionId(id)
                     .points(sum.points())
+                    .bytes(sum.bytes())
                     .unindexedVectors(sum.unindexedVectors())
                     .unindexedPayloads(sum.unindexedPayloads())
                     .definition(definition);

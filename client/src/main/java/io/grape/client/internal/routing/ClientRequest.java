@@ -40,6 +40,7 @@ import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RebuildCollectionEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
+import io.grape.codecs.sbe.UndropCollectionEncoder;
 import io.grape.codecs.sbe.UpdateAliasesEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.model.Point;
@@ -51,6 +52,7 @@ import io.grape.model.key.ShardKey;
 import io.grape.model.log.UpdateBatches;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;
@@ -235,9 +237,16 @@ public final class ClientRequest {
                 .limit());
     }
 
-    public ClientRequest dropCollection(CollectionInfo collection) {
+    public ClientRequest dropCollection(CollectionInfo collection, boolean isPermanent) {
         var encoder = new DropCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        CollectionDefinition definition = collection.definition();
+        encoder.isPermanent(flag(isPermanent)).droppedRevision(definition.isDropped() ? definition.revision() : 0);
         return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    public ClientRequest undropCollection(CollectionInfo collection, String name) {
+        var encoder = new UndropCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return finishEncoding(encoder.name(name).limit()).inCollection(collection);
     }
 
     public ClientRequest renameCollection(CollectionInfo collection, String name) {
@@ -246,9 +255,9 @@ public final class ClientRequest {
         return finishEncoding(encoder.limit()).inCollection(collection);
     }
 
-    public ClientRequest publishCollection(CollectionInfo collection, PublishRequest request) {
+    public ClientRequest publishCollection(CollectionInfo collection, PublishRequest request, int emptyId) {
         var encoder = new PublishCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.mayReplace(request.mayReplace() ? BooleanType.TRUE : BooleanType.FALSE);
+        encoder.mayReplace(flag(request.mayReplace())).emptyCollectionId(emptyId);
         var entries = encoder.aliasesCount(request.aliases().size());
         request.aliases().forEach(alias -> entries.next().alias(alias));
         return finishEncoding(encoder.name(request.name()).limit()).inCollection(collection);
@@ -256,7 +265,13 @@ public final class ClientRequest {
 
     /** Encodes a request for the collection with the given name or alias, or for all if it is empty. */
     public ClientRequest listCollections(String name) {
+        return listCollections(name, false);
+    }
+
+    /** Like the other overload, but can ask for all dropped collections instead. */
+    public ClientRequest listCollections(String name, boolean listsDropped) {
         var encoder = new ListCollectionsEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.listsDropped(flag(listsDropped));
         return finishEncoding(encoder.name(name).limit());
     }
 

@@ -80,7 +80,12 @@ public final class ReplyDecoder {
             byte[] json = new byte[entry.definitionLength()];
             entry.getDefinition(json, 0, json.length);
             list.add(new CollectionInfo(
-                    LogDecoder.definition(json), entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()));
+                    LogDecoder.definition(json),
+                    entry.points(),
+                    entry.unindexedVectors(),
+                    entry.unindexedPayloads(),
+                    List.of(),
+                    entry.bytes()));
         }
         var automatic = CatalogCodec.decodeAutomaticIndexes(reply.automaticIndexes());
         list.replaceAll(info -> new CollectionInfo(
@@ -88,7 +93,8 @@ public final class ReplyDecoder {
                 info.points(),
                 info.unindexedVectors(),
                 info.unindexedPayloads(),
-                automatic.getOrDefault(info.id(), List.of())));
+                automatic.getOrDefault(info.id(), List.of()),
+                info.bytes()));
         return new Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }
 

@@ -32,7 +32,7 @@ record StorageCheck(HostedGroups groups, DiskSpaceMonitor disk, NodeLimits limit
     List<Problem> collections() {
         List<Problem> problems = new ArrayList<>();
         for (HostedGroup group : groups.dataGroups()) {
-            for (Collection collection : group.data().catalog().all()) {
+            for (Collection collection : group.data().catalog().live()) {
                 DamagedPoints.describe(group.data().quarantine(), collection)
                         .ifPresent(damage -> problems.add(
                                 problem(Kind.DAMAGED_POINTS, group, damage).in(collection.id())));

@@ -1,8 +1,11 @@
 package io.grape.cluster.metadata;
 
 import io.grape.codecs.Operation;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.RemoveDroppedDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.request.Replies;
@@ -62,7 +65,21 @@ public final class MetadataStateMachine extends StateMachine {
 
     @Override
     protected boolean applyCommand(int templateId, long index, DirectBuffer payload, int offset, int length) {
+        if (templateId == RemoveDroppedDecoder.TEMPLATE_ID) {
+            removeDropped(
+                    new RemoveDroppedDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder()), index);
+            return true;
+        }
         return cluster.apply(templateId, index, payload, offset, length);
+    }
+
+    private void removeDropped(RemoveDroppedDecoder command, long index) {
+        var editor = new CatalogEditor(catalog, index, limits().maxCollections());
+        editor.removeDropped(command.collectionId(), command.droppedRevision());
+        CatalogEntry entry = editor.finish();
+        if (entry != null) {
+            setCatalog(entry);
+        }
     }
 
     @Override

@@ -49,7 +49,7 @@ final class InPlaceWork implements AutoCloseable {
         if (destination == null || group == null || !isImporting(destination)) {
             return destination;
         }
-        long backlogRows = group.data().catalog().all().stream()
+        long backlogRows = group.data().catalog().live().stream()
                 .map(Collection::store)
                 .mapToLong(store -> store.unindexedRows() + store.payloadIndex().pendingRows())
                 .sum();

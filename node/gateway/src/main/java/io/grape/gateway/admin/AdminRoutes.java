@@ -61,6 +61,8 @@ public final class AdminRoutes {
                         "/collections/{name}",
                         Role.READ,
                         call -> CollectionSummary.of(collection(call).describe())),
+                route("GET", "/dropped", Role.READ, AdminRoutes::dropped),
+                route("POST", "/collections/{name}/undrop", Role.ADMIN, AdminRoutes::undrop),
                 Route.json("POST", PREFIX + "/collections/{name}/explain", Role.READ, AdminRoutes::explain),
                 Route.json("POST", PREFIX + "/filter", Role.READ, AdminRoutes::parseFilter),
                 Route.json("GET", PREFIX + "/caller", Role.READ, AdminRoutes::caller),
@@ -106,6 +108,19 @@ public final class AdminRoutes {
                 .map(CollectionSummary::of)
                 .sorted(Comparator.comparing(CollectionSummary::name))
                 .toList();
+    }
+
+    private static List<DroppedCollection> dropped(Call call) {
+        return call.operations().client().listDroppedCollections().stream()
+                .map(DroppedCollection::of)
+                .toList();
+    }
+
+    private static CollectionSummary undrop(Call call) {
+        String name = call.path("name");
+        String newName = Objects.requireNonNullElse(call.query("as"), name);
+        return CollectionSummary.of(
+                call.operations().client().undropCollection(name, newName).info());
     }
 
     private static JsonNode explain(Call call) {

@@ -21,6 +21,7 @@ public record Route(String method, String path, @Nullable Role role, Function<Ca
             "/aliases",
             "/grape/v1/caller",
             "/grape/v1/collections",
+            "/grape/v1/dropped",
             "/grape/v1/filter",
             "/grape/v1/openapi.yaml");
 

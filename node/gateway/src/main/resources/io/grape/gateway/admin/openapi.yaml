@@ -178,6 +178,36 @@ paths:
                 allOf: [{$ref: '#/components/schemas/Success'}]
                 properties: {result: {$ref: '#/components/schemas/Explanation'}}
         default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/dropped:
+    get:
+      operationId: listDroppedCollections
+      summary: The dropped collections that can be brought back, latest first
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: array, items: {$ref: '#/components/schemas/DroppedCollection'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/collections/{name}/undrop:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: undropCollection
+      summary: Bring back the latest dropped collection of a name, with `as=NEW` under another
+      x-role: admin
+      parameters: [{name: as, in: query, schema: {type: string}}]
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Collection'}}
+        default: {$ref: '#/components/responses/Failure'}
   /grape/v1/filter:
     post:
       operationId: parseFilter
@@ -358,6 +388,14 @@ components:
         vectors: {type: array, items: {$ref: '#/components/schemas/Vector'}}
         indexes: {type: array, items: {$ref: '#/components/schemas/Index'}}
         automatic_indexes: {type: array, items: {type: string}, description: Paths of the fields with an automatic payload index}
+    DroppedCollection:
+      type: object
+      properties:
+        name: {type: string}
+        points: {type: integer, format: int64}
+        bytes: {type: integer, format: int64, description: One copy of the points without indexes}
+        dropped_at: {type: string, format: date-time}
+        kept_until: {type: string, format: date-time}
     Vector:
       type: object
       properties:

@@ -39,6 +39,21 @@ class AdminRoutesTest {
     }
 
     @Test
+    void listsAndBringsBackADroppedCollection() {
+        cluster.send("PUT", "/collections/mistake", "{}");
+        cluster.send("PUT", "/collections/mistake/points", "{\"points\": [{\"id\": 1, \"vector\": {}}]}");
+        cluster.send("DELETE", "/collections/mistake", "");
+        assertThat(get("/dropped").at("/0/name").asString()).isEqualTo("mistake");
+        assertThat(call("POST", "/collections/mistake/undrop?as=undone", "")
+                        .get("points")
+                        .asInt())
+                .isOne();
+        assertThat(cluster.send("POST", "/grape/v1/collections/mistake/undrop", "")
+                        .statusCode())
+                .isEqualTo(404);
+    }
+
+    @Test
     void servesTheBundledSample() {
         assertThat(cluster.send("GET", "/grape/v1/sample", "").body().substring(0, 8))
                 .isEqualTo("GRAPEVEC");
@@ -161,7 +176,7 @@ class AdminRoutesTest {
         HttpResponse<String> response = cluster.send(method, "/grape/v1" + path, body);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         JsonNode result = Trees.fromJson(response.body()).get("result");
-        api.checkResult(method, "/grape/v1" + path, result);
+        api.checkResult(method, "/grape/v1" + path.replaceFirst("\\?.*", ""), result);
         return result;
     }
 }

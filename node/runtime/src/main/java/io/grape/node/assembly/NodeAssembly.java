@@ -58,6 +58,7 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.CompositeAgent;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -79,6 +80,7 @@ public final class NodeAssembly {
      * @param threads returns the started threads of a role
      * @param admission validates updates for the ingress thread, one at a time
      * @param disk the free space of the node
+     * @param wallClock the time that entries record
      */
     public record Ports(
             NodeStreams streams,
@@ -90,7 +92,8 @@ public final class NodeAssembly {
             ClientPressure pressure,
             Function<String, List<Thread>> threads,
             Executor admission,
-            DiskSpaceMonitor disk) {}
+            DiskSpaceMonitor disk,
+            EpochClock wallClock) {}
 
     /**
      * The connected components. All agents except that of {@code monitoring} must run on the ingress thread.
@@ -221,7 +224,8 @@ public final class NodeAssembly {
                 settings.clientExpiryMs(),
                 ports.admission(),
                 ports.pressure(),
-                ports.disk());
+                ports.disk(),
+                ports.wallClock());
         var links = new LinkMonitor(
                 settings.nodeId(),
                 nodes::members,
@@ -241,6 +245,12 @@ public final class NodeAssembly {
         var context = new QueryContext(
                 settings.identity(), groups, replicas.cluster(), settings.limits(), MessageLimits.MAX_REPLY_BYTES);
         return new QueryWorker(queries, setup, context.withProblems(problems), newReplies());
+    }
+
+    /** Returns a thread-safe proposer to the metadata group, whichever node leads it. Commands can be lost. */
+    public Proposer metadataProposer(PeerSender peers) {
+        return onIngressThread(
+                new MetadataProposer(replicas.get(HostedGroups.METADATA).raft(), Proposer.into(rings), peers));
     }
 
     private ReplyPublisher newReplies() {
@@ -268,7 +278,7 @@ public final class NodeAssembly {
         RaftGroup metadata = replicas.get(HostedGroups.METADATA).raft();
         ClusterState cluster = replicas.cluster();
         Proposer local = Proposer.into(rings);
-        Proposer toMetadata = onIngressThread(new MetadataProposer(metadata, local, ports.peers()));
+        Proposer toMetadata = metadataProposer(ports.peers());
         var canBootstrap = new PublishedCondition(
                 new StorageIdentityCheck(metadata, groups.metadata().appliedIndex()));
         List<Agent> queryAgents = new ArrayList<>(List.of(queries));

@@ -247,6 +247,12 @@ public final class ConfigKeys {
                     config -> config.limits().maxCollections()),
             new ConfigKey(
                     "limits",
+                    "drop-retention-s",
+                    "s",
+                    "How long a dropped collection can be brought back; 0 deletes it at once. The leader's value at the drop applies",
+                    config -> config.limits().dropRetentionMs() / 1000),
+            new ConfigKey(
+                    "limits",
                     "max-sessions",
                     INTEGER,
                     "Maximum number of open client sessions",

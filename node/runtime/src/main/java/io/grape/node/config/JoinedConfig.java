@@ -30,7 +30,8 @@ public final class JoinedConfig {
             "raft.election-timeout-ms",
             "clients.expiry-ms",
             "limits.max-clients",
-            "limits.max-collections");
+            "limits.max-collections",
+            "limits.drop-retention-s");
 
     private JoinedConfig() {}
 

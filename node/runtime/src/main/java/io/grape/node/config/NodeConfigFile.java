@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -415,6 +416,8 @@ public final class NodeConfigFile {
     }
 
     private NodeLimits limits(NodeLimits defaults) {
+        int dropRetentionSeconds = integer("limits", "drop-retention-s", (int) (defaults.dropRetentionMs() / 1000));
+        NodeConfig.requireAtLeast("limits.drop-retention-s", dropRetentionSeconds, 0);
         try {
             return new NodeLimits(
                     defaults.maxMessageLength(),
@@ -426,7 +429,8 @@ public final class NodeConfigFile {
                     limit("max-collections", defaults.maxCollections()),
                     mebibytes("in-flight-mib", defaults.inFlightBytes()),
                     mebibytes("budget-mib", defaults.budgetBytes()),
-                    mebibytes("node-budget-mib", defaults.nodeBudgetBytes()));
+                    mebibytes("node-budget-mib", defaults.nodeBudgetBytes()),
+                    TimeUnit.SECONDS.toMillis(dropRetentionSeconds));
         } catch (IllegalArgumentException ex) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "limits: " + ex.getMessage(), ex);
         }

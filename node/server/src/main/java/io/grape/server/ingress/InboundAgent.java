@@ -15,6 +15,7 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.codecs.sbe.RegisterNodeDecoder;
+import io.grape.codecs.sbe.RemoveDroppedDecoder;
 import io.grape.codecs.sbe.ReplicaHealthDecoder;
 import io.grape.codecs.sbe.ShardLoadsDecoder;
 import io.grape.platform.HotPath;
@@ -125,7 +126,7 @@ public final class InboundAgent implements Agent {
     }
 
     /**
-     * A peer's placement command becomes a proposal to the metadata group, and is dropped unless this node is the
+     * A peer's metadata command becomes a proposal to the metadata group, and is dropped unless this node is the
      * leader and knows all of its fields.
      */
     @HotPath
@@ -141,7 +142,9 @@ public final class InboundAgent implements Agent {
         links.onContact(peers.onFrame(message, offset, nowNs));
         int templateId = header.wrap(message, offset).templateId();
         boolean accepted = switch (templateId) {
-            case PlacementCommandDecoder.TEMPLATE_ID, RegisterNodeDecoder.TEMPLATE_ID ->
+            case PlacementCommandDecoder.TEMPLATE_ID,
+                    RegisterNodeDecoder.TEMPLATE_ID,
+                    RemoveDroppedDecoder.TEMPLATE_ID ->
                 FrameValidator.hasUnknownFields(message, offset, length)
                         || rings.of(HostedGroups.METADATA)
                                 .offerProposal(HostedGroups.METADATA, Ingress.NO_SESSION, 0, message, offset, length);

@@ -5,6 +5,7 @@ import io.grape.store.capacity.ClientPressure;
 import io.grape.store.capacity.DiskSpaceMonitor;
 import io.grape.store.config.NodeLimits;
 import java.util.concurrent.Executor;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Limits and services used to handle requests.
@@ -16,6 +17,7 @@ import java.util.concurrent.Executor;
  * @param admission validates the operations of updates, and scans for their points
  * @param pressure slows those scans
  * @param disk the free space of the node
+ * @param wallClock the time that entries record
  */
 public record IngressContext(
         ClusterState cluster,
@@ -25,4 +27,5 @@ public record IngressContext(
 
         Executor admission,
         ClientPressure pressure,
-        DiskSpaceMonitor disk) {}
+        DiskSpaceMonitor disk,
+        EpochClock wallClock) {}

@@ -108,7 +108,8 @@ final class RequestDispatcher {
                 context.limits(),
                 context.maxInFlightBytes(),
                 context.disk(),
-                Runtime.getRuntime().maxMemory());
+                Runtime.getRuntime().maxMemory(),
+                context.wallClock());
         this.writes = new WriteAdmission(groups, limits, replies::principal, (_, group) -> checkAccess(group));
         var scans = new ScanQueue(
                 context.admission(), new ScanHost(context.pressure()), replies, limits.heapBytes() / SCAN_HEAP_DIVISOR);

@@ -84,7 +84,7 @@ public final class StoreMetrics {
             long sum = 0;
             for (GroupView group : groups.get()) {
                 for (Collection collection :
-                        group.state().stores().collections().all()) {
+                        group.state().stores().collections().live()) {
                     sum += valueOf(collection, extractor);
                 }
             }

@@ -19,6 +19,7 @@ import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebuildCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Catalog;
@@ -59,6 +60,9 @@ public record AdminAction(long correlationId, Operation operation, String target
             }
             case CREATE_COLLECTION ->
                 request.decode(new CreateCollectionDecoder()).name();
+            case UNDROP_COLLECTION ->
+                collection(request, catalog) + " as "
+                        + request.decode(new UndropCollectionDecoder()).name();
             case RENAME_COLLECTION ->
                 collection(request, catalog) + " to "
                         + request.decode(new RenameCollectionDecoder()).name();

@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.model.json.SchemaCodec;
 import io.grape.model.json.Trees;
@@ -46,7 +47,7 @@ public final class CollectionAuthorizer {
             case ROUTE_QUERY, LIST_COLLECTIONS -> true;
             case READ_CHANGES -> group.groupId() != HostedGroups.METADATA;
             case STATUS -> request.groupId() == RequestView.NO_GROUP; // a ping
-            case CREATE_COLLECTION, RENAME_COLLECTION, PUBLISH_COLLECTION, UPDATE_ALIASES ->
+            case CREATE_COLLECTION, UNDROP_COLLECTION, RENAME_COLLECTION, PUBLISH_COLLECTION, UPDATE_ALIASES ->
                 namesAreInScope(principal, request, group.state().catalog());
             default -> request.has(RequestField.COLLECTION_ID);
         };
@@ -94,6 +95,8 @@ public final class CollectionAuthorizer {
                         && PublishRequest.of(request.decode(new PublishCollectionDecoder()))
                                 .names()
                                 .allMatch(isInScope);
+            case UNDROP_COLLECTION ->
+                isInScope.test(request.decode(new UndropCollectionDecoder()).name());
             case RENAME_COLLECTION ->
                 isInScope.test(request.decode(new RenameCollectionDecoder()).name());
             default ->

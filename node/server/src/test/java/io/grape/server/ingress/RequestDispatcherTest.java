@@ -115,7 +115,8 @@ class RequestDispatcherTest {
                     600_000,
                     Runnable::run,
                     new ClientPressure(),
-                    DiskSpaceMonitor.UNLIMITED),
+                    DiskSpaceMonitor.UNLIMITED,
+                    () -> 0),
             NO_ADMIN);
 
     /** A transport with one client that accepts every message. */

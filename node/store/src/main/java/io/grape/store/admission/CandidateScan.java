@@ -88,7 +88,7 @@ public final class CandidateScan {
     private boolean advance() {
         // The schema and the points must be at least as recent as the index, so it is read first.
         long index = group.appliedIndex().getAsLong();
-        Collection current = group.data().catalog().byId(request.collectionId());
+        Collection current = group.data().catalog().live(request.collectionId());
         if (current == null
                 || !current.matchesName(request.nameHash())
                 || !group.status().isLeader()) {

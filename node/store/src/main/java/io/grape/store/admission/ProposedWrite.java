@@ -58,7 +58,7 @@ final class ProposedWrite {
 
     /** Looks up the {@link #collection}, and returns whether it exists. */
     boolean findCollection() {
-        collection = group().data().catalog().byId(request.collectionId());
+        collection = group().data().catalog().live(request.collectionId());
         return collection != null;
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Enforces {@code max_resident_memory_percent}. Only anonymous memory counts, because mapped files can be evicted and
  * fill the rest on a healthy node; see proc_pid_status(5). Thread-safe.
  */
-final class ResidentMemory {
+public final class ResidentMemory {
     static final long SAMPLE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Pattern ANONYMOUS_KIB = Pattern.compile("RssAnon:\\s+(\\d+) kB");
@@ -34,7 +34,7 @@ final class ResidentMemory {
     }
 
     /** Compares this process with the memory of its machine or container. */
-    static ResidentMemory ofProcess() {
+    public static ResidentMemory ofProcess() {
         return new ResidentMemory(
                 Path.of("/proc/self/status"),
                 () -> ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize());
@@ -48,7 +48,7 @@ final class ResidentMemory {
         }
         Sample sample = last;
         if (sample == null || nowNs - sample.timeNs() >= SAMPLE_INTERVAL_NS) {
-            sample = new Sample(100 * usedBytes() / Math.max(1, totalBytes.getAsLong()), nowNs);
+            sample = new Sample(usedPercent(), nowNs);
             last = sample;
         }
         if (sample.percent() >= max) {
@@ -56,6 +56,11 @@ final class ResidentMemory {
                     + " %, and the collection's max_resident_memory_percent is " + max
                     + "; add memory, or raise the limit");
         }
+    }
+
+    /** Measures the share of the memory that the process uses. */
+    public long usedPercent() {
+        return 100 * usedBytes() / Math.max(1, totalBytes.getAsLong());
     }
 
     /** Falls back to the committed heap. */

@@ -105,7 +105,7 @@ final class StrictWrites {
     /** Apply answers an outdated name hash with {@code STALE_CATALOG}, and the repeated write is checked. */
     @HotPath
     private static @Nullable Collection strictTarget(RequestView request, HostedGroup group) {
-        Collection collection = group.state().stores().collections().byId(request.collectionId());
+        Collection collection = group.state().stores().collections().live(request.collectionId());
         return collection != null && collection.strictLimits() != null && collection.matchesName(request.nameHash())
                 ? collection
                 : null;
@@ -184,7 +184,7 @@ final class StrictWrites {
         long shards = 0;
         for (int i = 0; i < replicas.size(); i++) {
             DataStateMachine data = replicas.get(i).data();
-            Collection local = data.catalog().byId(collection.id());
+            Collection local = data.catalog().live(collection.id());
             if (local == null || !groups.mayServe(replicas.get(i).groupId())) {
                 continue;
             }

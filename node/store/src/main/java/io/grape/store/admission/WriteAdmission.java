@@ -6,7 +6,10 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.DropCollectionEncoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.PublishCollectionEncoder;
 import io.grape.model.log.BatchHeap;
 import io.grape.model.update.Update;
 import io.grape.model.update.UpdateCost;
@@ -76,6 +79,7 @@ public final class WriteAdmission {
                 WriteAdmission::checkMigration,
                 WriteAdmission::checkOwnership,
                 write -> StorageAdmission.check(write, limits),
+                this::setRetention,
                 // These spend an allowance, so they come last.
                 WriteAdmission::checkIndexingBacklog,
                 write -> strict.check(write.request(), write.group(), write.nowNs()));
@@ -89,7 +93,7 @@ public final class WriteAdmission {
      * @throws GrapeException if the update must be rejected
      */
     public @Nullable CandidateScan checkOperations(RequestView request, HostedGroup group) {
-        Collection collection = group.data().catalog().byId(request.collectionId());
+        Collection collection = group.data().catalog().live(request.collectionId());
         if (collection == null) {
             throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
         }
@@ -125,7 +129,7 @@ public final class WriteAdmission {
     /**
      * Runs the list, and returns {@code OK} or the error for the client. Ingress thread only.
      *
-     * @param request if it is an {@code Update}, afterwards a copy of its frame that carries the storage allowance
+     * @param request afterwards a copy of its frame, if the leader has set fields such as the storage allowance
      */
     @HotPath
     public ErrorCode check(RequestView request, HostedGroup group, long nowNs) {
@@ -208,6 +212,22 @@ public final class WriteAdmission {
     @HotPath
     private ErrorCode checkContents(ProposedWrite write) {
         return write.group().state().handlers().validate(write.request(), limits.node());
+    }
+
+    /** Apply has neither a clock nor a configuration, so an entry that drops a collection carries the leader's. */
+    private ErrorCode setRetention(ProposedWrite write) {
+        if (write.operation() == Operation.DROP_COLLECTION) {
+            new DropCollectionEncoder()
+                    .wrap(write.request().detach(), MessageHeaderEncoder.ENCODED_LENGTH)
+                    .droppedAtMs(limits.wallClock().time())
+                    .retentionMs(limits.node().dropRetentionMs());
+        } else if (write.operation() == Operation.PUBLISH_COLLECTION) {
+            new PublishCollectionEncoder()
+                    .wrap(write.request().detach(), MessageHeaderEncoder.ENCODED_LENGTH)
+                    .droppedAtMs(limits.wallClock().time())
+                    .retentionMs(limits.node().dropRetentionMs());
+        }
+        return ErrorCode.OK;
     }
 
     /** Slows down the writes to a shard that changes faster than its migration can copy it. */

@@ -44,7 +44,7 @@ final class ExpiryTask implements EntryTask {
 
     /** Returns the work of an entry, of which there is none if the schema has changed since the leader read it. */
     static EntryTask of(ExpiryBatch batch, long index, DataStateMachine state) {
-        Collection collection = state.catalog().byId(batch.collectionId());
+        Collection collection = state.catalog().live(batch.collectionId());
         if (collection == null || collection.schema().version() != batch.schemaVersion()) {
             return EntryTask.DONE;
         }

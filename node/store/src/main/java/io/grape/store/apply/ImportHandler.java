@@ -39,7 +39,7 @@ final class ImportHandler implements WriteHandler<DataStateMachine> {
 
     @Override
     public void apply(RequestView request, long index, DataStateMachine state, WriteDeduplicator outcome) {
-        Collection collection = state.catalog().byId(request.collectionId());
+        Collection collection = state.catalog().live(request.collectionId());
         if (collection == null) {
             outcome.finishRejected(Rejections.unknownCollection(request));
             return;

@@ -31,7 +31,7 @@ final class PlainPreconditions {
     @HotPath
     static @Nullable Collection findTarget(
             RequestView request, ListedPoints points, DataStateMachine state, WriteDeduplicator outcome) {
-        Collection collection = state.catalog().byId(request.collectionId());
+        Collection collection = state.catalog().live(request.collectionId());
         if (collection == null) {
             outcome.finishRejected(Rejections.unknownCollection(request));
             return null;

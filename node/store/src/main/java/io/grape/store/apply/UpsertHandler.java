@@ -31,7 +31,7 @@ final class UpsertHandler implements WriteHandler<DataStateMachine> {
     @HotPath
     public ErrorCode validate(RequestView request, DataStateMachine state, NodeLimits limits) {
         upsert.wrap(request.buffer(), request.offset());
-        Collection collection = state.catalog().byId(request.collectionId());
+        Collection collection = state.catalog().live(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }

@@ -78,6 +78,11 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
         return Math.max(reservedBytes, reservedBytes / 2 + bytes);
     }
 
+    /** Returns whether a change of the used space by the bytes would reach the reserve, or few inodes are left. */
+    public boolean isNearReserve(long bytes) {
+        return freeBytes < reservedBytes + bytes || freeInodes < 2 * RESERVED_INODES;
+    }
+
     /** Returns whether the small files of an empty collection may be created. They may use half of the reserve. */
     public boolean fitsEmptyStore() {
         return freeBytes >= reservedBytes / 2 && freeInodes >= RESERVED_INODES;

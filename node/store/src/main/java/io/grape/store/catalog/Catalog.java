@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * An immutable snapshot of a group's collections. Each change creates a new catalog, so readers need no
  * synchronization.
  *
+ * <p>A dropped collection stays in the catalog until it is removed. Storage and migration treat it like any other, while
+ * requests see only the {@link #live} collections.
+ *
  * @param <C> {@link Collection} in a data group; the metadata group has only descriptors
  */
 public final class Catalog<C extends CollectionDescriptor> {
@@ -24,6 +27,8 @@ public final class Catalog<C extends CollectionDescriptor> {
     private final long revision;
     private final int nextCollectionId;
     private final List<C> all;
+    private final List<C> live;
+    private final List<C> dropped;
     private final Int2ObjectHashMap<C> byId = new Int2ObjectHashMap<>();
     private final Map<String, C> byName = new HashMap<>();
 
@@ -33,8 +38,16 @@ public final class Catalog<C extends CollectionDescriptor> {
         this.all = collections.stream()
                 .sorted(Comparator.comparingInt(CollectionDescriptor::id))
                 .toList();
-        for (C collection : all) {
-            byId.put(collection.id(), collection);
+        this.live = all.stream()
+                .filter(collection -> !collection.definition().isDropped())
+                .toList();
+        this.dropped = all.stream()
+                .filter(collection -> collection.definition().isDropped())
+                .sorted(Comparator.comparingLong(
+                        collection -> collection.definition().revision()))
+                .toList();
+        all.forEach(collection -> byId.put(collection.id(), collection));
+        for (C collection : live) {
             collection.definition().names().forEach(name -> byName.put(name, collection));
         }
     }
@@ -60,22 +73,39 @@ public final class Catalog<C extends CollectionDescriptor> {
         return nextCollectionId;
     }
 
-    /** Returns the collection with the given id, or null. */
+    /** Returns the live or dropped collection with the given id, or null. */
     @HotPath
     public @Nullable C byId(int id) {
         return byId.get(id);
     }
-    /** Returns the collection with the given name or alias, or null. */
+    /** Returns the collection with the given id, or null if there is none or it has been dropped. */
+    @HotPath
+    public @Nullable C live(int id) {
+        C collection = byId.get(id);
+        return collection == null || collection.definition().isDropped() ? null : collection;
+    }
+
+    /** Returns the collections that have not been dropped, by ascending id. */
+    public List<C> live() {
+        return live;
+    }
+
+    /** Returns the dropped collections in the order in which they were dropped. */
+    public List<C> dropped() {
+        return dropped;
+    }
+
+    /** Returns the live collection with the given name or alias, or null. */
     public @Nullable C byName(String name) {
         return byName.get(name);
     }
-    /** Returns all collections by ascending id. */
+    /** Returns the live and dropped collections by ascending id. */
     public List<C> all() {
         return all;
     }
-    /** Returns the number of collections. */
+    /** Returns the number of live collections. */
     public int size() {
-        return byId.size();
+        return live.size();
     }
 
     /** Returns the entry that turns the catalog at {@code baseRevision}, or any later one, into this one. */

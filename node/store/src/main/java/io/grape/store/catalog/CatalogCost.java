@@ -37,19 +37,8 @@ public final class CatalogCost {
      * Checks the free-form values of all collections after an entry. This happens in apply, because concurrent requests
      * add up. A catalog that is already too large may shrink.
      */
-    public static void checkValues(Catalog<?> base, CatalogEntry entry) {
-        long growth = 0;
-        for (CollectionDefinition definition : entry.changed()) {
-            CollectionDescriptor old = base.byId(definition.id());
-            growth += countedValues(definition) - (old == null ? 0 : countedValues(old.definition()));
-        }
-        if (growth <= 0) {
-            return;
-        }
-        long total = growth
-                + base.all().stream()
-                        .mapToLong(old -> countedValues(old.definition()))
-                        .sum();
+    static void checkValues(Catalog<?> base, CatalogEntry entry) {
+        long total = MAX_VALUES + excessValues(base, entry);
         if (total > MAX_VALUES) {
             throw new GrapeException(
                     ErrorCode.COLLECTION_LIMIT,
@@ -57,6 +46,27 @@ public final class CatalogCost {
                             + " values, but the maximum is " + MAX_VALUES
                             + "; use fewer, or store metadata as one string");
         }
+    }
+
+    /** Returns by how many values an entry that adds some exceeds the limit, or 0. */
+    static long excessValues(Catalog<?> base, CatalogEntry entry) {
+        long before = entry.changed().stream()
+                .mapToLong(definition -> countedValues(base, definition.id()))
+                .sum();
+        long after =
+                entry.changed().stream().mapToLong(CatalogCost::countedValues).sum();
+        if (after <= before) {
+            return 0;
+        }
+        long others = entry.unchanged().stream()
+                .mapToLong(id -> countedValues(base, id))
+                .sum();
+        return Math.max(0, after + others - MAX_VALUES);
+    }
+
+    private static long countedValues(Catalog<?> catalog, int id) {
+        CollectionDescriptor collection = catalog.byId(id);
+        return collection == null ? 0 : countedValues(collection.definition());
     }
 
     private static long countedValues(CollectionDefinition definition) {

@@ -8,6 +8,7 @@ import io.grape.model.json.CatalogCodec;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
@@ -15,12 +16,15 @@ import io.grape.model.schema.Sharding;
 import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.shards.ShardHash;
+import io.grape.store.config.NodeLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,15 +40,19 @@ public final class CatalogEditor {
     /** Maximum size of all definitions. A new group receives them in one log entry. */
     static final int MAX_CATALOG_BYTES = 8 << 20;
 
+    /** Maximum number of dropped collections that are kept. */
+    static final int MAX_DROPPED = 16;
+
     private static final int MAX_SCHEMA_CHANGES = 512;
 
     private final Catalog<?> base;
     private final long revision;
     private final int maxCollections;
     private final Map<Integer, CollectionDefinition> changed = new TreeMap<>();
-    private final Map<Integer, CollectionDescriptor> unchanged = new TreeMap<>();
+    private final Set<Integer> unchanged = new TreeSet<>();
+    private final Map<Integer, Integer> encodedBytes = new HashMap<>();
+    private final SequencedSet<Integer> droppedIds = new LinkedHashSet<>();
     private int nextCollectionId;
-    private long changedBytes;
     private int result = 1;
 
     /** Starts a change of {@code base} by the log entry with index {@code revision}. */
@@ -53,7 +61,11 @@ public final class CatalogEditor {
         this.revision = revision;
         this.maxCollections = maxCollections;
         this.nextCollectionId = base.nextCollectionId();
-        base.all().forEach(collection -> unchanged.put(collection.id(), collection));
+        for (CollectionDescriptor collection : base.all()) {
+            unchanged.add(collection.id());
+            encodedBytes.put(collection.id(), collection.encodedDefinition().length);
+        }
+        base.dropped().forEach(collection -> droppedIds.add(collection.id()));
     }
 
     /** Creates a collection. Unless {@code mustBeNew}, a matching existing one is accepted. */
@@ -71,21 +83,56 @@ public final class CatalogEditor {
                             + "; use the same parameters, choose another name, or drop the collection");
         }
         checkUnused(name, "cannot create");
-        if (base.size() >= maxCollections) {
-            throw new GrapeException(
-                    ErrorCode.COLLECTION_LIMIT,
-                    "cannot create '" + name + "': the cluster has " + base.size() + " collections and the maximum is "
-                            + maxCollections + "; drop a collection or raise limits.max-collections");
-        }
+        checkCount(name, "cannot create");
         Checks.range("number of collections ever created", nextCollectionId, 0, ShardHash.BY_KEY_FLAG - 1);
         result = nextCollectionId | (schema.sharding() == Sharding.BY_KEY ? ShardHash.BY_KEY_FLAG : 0);
         put(new CollectionDefinition(result, name, List.of(), schema.version(1), revision));
         nextCollectionId++;
     }
 
-    /** Drops a collection and its aliases. */
-    public void drop(int id) {
-        unchanged.remove(definition(id).id());
+    /** Drops a collection, which frees its name and aliases. It is kept for the given period, or removed if that is null. */
+    public void drop(int id, @Nullable Drop period) {
+        CollectionDefinition old = definition(id);
+        if (period == null) {
+            remove(id);
+        } else {
+            put(old.drop(period));
+            droppedIds.add(id);
+        }
+    }
+
+    /** Removes a dropped collection, unless it has been brought back since the given revision of its definition. */
+    public void removeDropped(int id, long droppedRevision) {
+        CollectionDescriptor collection = base.byId(id);
+        if (collection != null
+                && collection.definition().isDropped()
+                && collection.definition().revision() == droppedRevision) {
+            remove(id);
+        }
+    }
+
+    /** Brings a dropped collection back. Under its former name, it also regains those of its aliases that are free. */
+    public void undrop(int id, String name) {
+        CollectionDescriptor old = base.byId(id);
+        if (old == null || !old.definition().isDropped()) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_COLLECTION,
+                    "no dropped collection has id " + id
+                            + "; it has been removed or brought back, so list the collections again");
+        }
+        if (base.byName(name) != null) {
+            // Advice to drop the other collection would make that one the latest dropped.
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "cannot undrop '" + old.name() + "', because the name '" + name
+                            + "' is in use; undrop it under another name (--as), or rename what has the name");
+        }
+        checkCount(name, "cannot undrop");
+        List<String> aliases = old.definition().aliases().stream()
+                .filter(alias -> name.equals(old.name()) && base.byName(alias) == null)
+                .toList();
+        put(old.definition().drop(null).name(name).aliases(aliases));
+        droppedIds.remove(id);
     }
 
     /** Gives a collection a name that is not in use. */
@@ -97,21 +144,25 @@ public final class CatalogEditor {
         }
     }
 
-    /** Renames a collection and adds aliases. It inherits the aliases of a collection that it replaces. Idempotent. */
-    public void publish(int id, PublishRequest request) {
+    /**
+     * Renames a collection and adds aliases. It inherits the aliases of a collection that it replaces. Idempotent.
+     *
+     * @param period how long the replaced collection is kept, unless its id is {@code emptyId}
+     */
+    public void publish(int id, PublishRequest request, @Nullable Drop period, int emptyId) {
         CollectionDefinition published = definition(id);
         checkAvailable(request.name(), false, id, request.mayReplace());
         request.aliases().forEach(alias -> checkAvailable(alias, true, id, request.mayReplace()));
         Set<String> aliases = new TreeSet<>(request.aliases());
         aliases.addAll(published.aliases());
-        for (CollectionDescriptor other : base.all()) {
+        for (CollectionDescriptor other : base.live()) {
             if (other.id() == id) {
                 continue;
             }
             List<String> theirs = new ArrayList<>(other.definition().aliases());
             if (other.name().equals(request.name())) {
                 aliases.addAll(theirs);
-                drop(other.id());
+                drop(other.id(), other.id() == emptyId ? null : period);
             } else if (theirs.removeAll(aliases)) {
                 put(other.definition().aliases(theirs));
             }
@@ -147,7 +198,7 @@ public final class CatalogEditor {
     /** Applies alias actions in order. */
     public void updateAliases(List<AliasAction> actions) {
         Map<String, Integer> targets = new TreeMap<>();
-        base.all()
+        base.live()
                 .forEach(collection ->
                         collection.definition().aliases().forEach(alias -> targets.put(alias, collection.id())));
         for (AliasAction action : actions) {
@@ -177,7 +228,7 @@ public final class CatalogEditor {
         Map<Integer, List<String>> aliasesById = new HashMap<>();
         targets.forEach((alias, id) ->
                 aliasesById.computeIfAbsent(id, _ -> new ArrayList<>()).add(alias));
-        for (CollectionDescriptor collection : base.all()) {
+        for (CollectionDescriptor collection : base.live()) {
             if (targets.containsKey(collection.name())) {
                 checkUnused(collection.name(), "cannot create alias");
             }
@@ -193,17 +244,34 @@ public final class CatalogEditor {
         return result;
     }
 
-    /** Returns the new revision, or null if nothing changed. */
+    /** Returns the new revision, or null if nothing changed. The oldest dropped collections make room for it. */
     public @Nullable CatalogEntry finish() {
-        long bytes = changedBytes;
-        for (CollectionDescriptor collection : unchanged.values()) {
-            bytes += Integer.BYTES + collection.encodedDefinition().length;
+        if (changed.isEmpty() && unchanged.size() == base.all().size()) {
+            return null;
         }
-        checkSize("all collection definitions", bytes, MAX_CATALOG_BYTES);
-        return changed.isEmpty() && unchanged.size() == base.size()
-                ? null
-                : new CatalogEntry(
-                        revision, nextCollectionId, List.copyOf(changed.values()), List.copyOf(unchanged.keySet()));
+        while (!droppedIds.isEmpty() && exceedsLimit()) {
+            remove(droppedIds.getFirst());
+        }
+        checkSize("all collection definitions", totalBytes(), MAX_CATALOG_BYTES);
+        CatalogCost.checkValues(base, entry());
+        return entry();
+    }
+
+    private boolean exceedsLimit() {
+        return droppedIds.size() > MAX_DROPPED
+                || encodedBytes.size() > NodeLimits.MAX_COLLECTIONS
+                || totalBytes() > MAX_CATALOG_BYTES
+                || CatalogCost.excessValues(base, entry()) > 0;
+    }
+
+    private long totalBytes() {
+        return encodedBytes.values().stream()
+                .mapToLong(bytes -> Integer.BYTES + bytes)
+                .sum();
+    }
+
+    private CatalogEntry entry() {
+        return new CatalogEntry(revision, nextCollectionId, List.copyOf(changed.values()), List.copyOf(unchanged));
     }
 
     /** Fails with {@code COLLECTION_LIMIT} if an encoded size exceeds its maximum. */
@@ -218,19 +286,37 @@ public final class CatalogEditor {
 
     private void put(CollectionDefinition definition) {
         byte[] encoded = CatalogCodec.encodeDefinition(definition.revision(revision));
-        checkSize("the definition of '" + definition.name() + "'", encoded.length, MAX_DEFINITION_BYTES);
-        changedBytes += Integer.BYTES + encoded.length;
+        if (!definition.isDropped()) {
+            checkSize("the definition of '" + definition.name() + "'", encoded.length, MAX_DEFINITION_BYTES);
+        }
+        encodedBytes.put(definition.id(), encoded.length);
         unchanged.remove(definition.id());
         // Keep exactly what data groups and restarted replicas will decode.
         changed.put(definition.id(), LogDecoder.definition(encoded));
     }
 
+    private void remove(int id) {
+        changed.remove(id);
+        unchanged.remove(id);
+        encodedBytes.remove(id);
+        droppedIds.remove(id);
+    }
+
     private CollectionDefinition definition(int id) {
-        CollectionDescriptor collection = base.byId(id);
+        CollectionDescriptor collection = base.live(id);
         if (collection == null) {
             throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(id));
         }
         return collection.definition();
+    }
+
+    private void checkCount(String name, String action) {
+        if (base.size() >= maxCollections) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_LIMIT,
+                    action + " '" + name + "': the cluster has " + base.size() + " collections and the maximum is "
+                            + maxCollections + "; drop a collection or raise limits.max-collections");
+        }
     }
 
     private void checkUnused(String name, String action) {

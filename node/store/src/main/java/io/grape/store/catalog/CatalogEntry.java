@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One revision of the catalog, as a difference from an earlier one. Collections in neither list are dropped. Immutable.
+ * One revision of the catalog, as a difference from an earlier one. Collections in neither list are removed. Immutable.
  *
  * @param revision metadata log index of the last catalog change
  * @param nextCollectionId id to assign to the next collection

@@ -57,7 +57,7 @@ final class RestartWork {
     private void measureIndexing(long nowNs) {
         long total = 0;
         long backlogRows = 0;
-        List<Collection> collections = machine.stores().collections().all();
+        List<Collection> collections = machine.stores().collections().live();
         for (int i = 0; i < collections.size(); i++) {
             VectorCollection vectors =
                     MappedStore.of(collections.get(i).store()).collection();

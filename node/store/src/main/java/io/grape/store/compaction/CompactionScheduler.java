@@ -143,7 +143,7 @@ public final class CompactionScheduler {
         } catch (DamagedPointException damage) {
             // The store has recorded the point, and is not due again while that is damaged.
             Collection requested =
-                    request == null ? null : machine.stores().collections().byId(request.collectionId());
+                    request == null ? null : machine.stores().collections().live(request.collectionId());
             if (request != null && requested != null) {
                 request.outcome().completeExceptionally(DamagedPoints.error(requested, damage));
             }
@@ -186,7 +186,7 @@ public final class CompactionScheduler {
         }
         request = machine.stores().compactionRequests().next();
         Collection collection =
-                request == null ? null : machine.stores().collections().byId(request.collectionId());
+                request == null ? null : machine.stores().collections().live(request.collectionId());
         if (collection != null) {
             MappedStore mapped = MappedStore.of(collection.store());
             releaseJournalSpace.run();
@@ -214,7 +214,7 @@ public final class CompactionScheduler {
         if (!retiredStores.isEmpty()) {
             return 0;
         }
-        for (Collection collection : machine.stores().collections().all()) {
+        for (Collection collection : machine.stores().collections().live()) {
             MappedStore mapped = MappedStore.of(collection.store());
             if (policy.isDue(mapped.points(), machine.stores().isExporting(), nowNs)
                     && mapped.disk().fitsCompaction(mapped.points().liveBytes())) {
@@ -259,7 +259,7 @@ public final class CompactionScheduler {
     }
 
     private int advance(Job job, long nowNs) {
-        Collection collection = machine.stores().collections().byId(job.collectionId());
+        Collection collection = machine.stores().collections().live(job.collectionId());
         if (collection == null
                 || !collection.store().equals(job.source())
                 || !job.target().points().damage().isEmpty()) {

@@ -2,6 +2,7 @@ package io.grape.store.config;
 
 import io.grape.codecs.MessageLimits;
 import io.grape.model.schema.CollectionSchema;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Request and resource limits of a node. A request that exceeds a limit is rejected before it has any effect.
@@ -17,6 +18,7 @@ import io.grape.model.schema.CollectionSchema;
  * @param inFlightBytes maximum size of uncommitted writes in a group's log
  * @param budgetBytes off-heap limit per collection
  * @param nodeBudgetBytes off-heap limit for all collections on the node
+ * @param dropRetentionMs how long a dropped collection is kept, or 0; the leader's value applies
  */
 public record NodeLimits(
         int maxMessageLength,
@@ -28,7 +30,8 @@ public record NodeLimits(
         int maxCollections,
         long inFlightBytes,
         long budgetBytes,
-        long nodeBudgetBytes) {
+        long nodeBudgetBytes,
+        long dropRetentionMs) {
 
     /** Maximum candidate list size of a graph search. */
     public static final int MAX_EF = CollectionSchema.MAX_EF;
@@ -72,7 +75,8 @@ public record NodeLimits(
                 MAX_COLLECTIONS,
                 64L << 20,
                 UNLIMITED_BYTES,
-                UNLIMITED_BYTES);
+                UNLIMITED_BYTES,
+                TimeUnit.HOURS.toMillis(24));
     }
 
     private static void requireAtLeast(String name, long value, long min) {

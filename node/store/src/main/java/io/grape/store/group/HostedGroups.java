@@ -130,7 +130,7 @@ public final class HostedGroups {
     /** Given a collection that a data group lacks, returns whether the metadata group has it and will propagate it. */
     @HotPath
     public boolean isCollectionPropagating(HostedGroup group, int collectionId) {
-        return group.groupId() != METADATA && metadata().state().catalog().byId(collectionId) != null;
+        return group.groupId() != METADATA && metadata().state().catalog().live(collectionId) != null;
     }
 
     /** Returns the nodes that the latest table lists for a group. */

@@ -36,7 +36,7 @@ final class CollectionRead {
     ErrorCode find(RequestView request, HostedGroup group) {
         // Begin before the lookup, because a snapshot installation replaces both the shards and the store.
         ownership.begin(group);
-        Collection found = group.data().catalog().byId(request.collectionId());
+        Collection found = group.data().catalog().live(request.collectionId());
         if (found == null) {
             return context.missingCollectionError(request, group);
         }

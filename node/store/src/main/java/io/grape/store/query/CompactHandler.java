@@ -40,7 +40,7 @@ final class CompactHandler implements ReadHandler {
         if (group.appliedIndex().getAsLong() < afterIndex) {
             return BackPressure.REPLICA_BUSY.reject(request);
         }
-        Collection collection = group.state().stores().collections().byId(request.collectionId());
+        Collection collection = group.state().stores().collections().live(request.collectionId());
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }

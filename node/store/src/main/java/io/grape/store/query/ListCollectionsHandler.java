@@ -2,6 +2,7 @@ package io.grape.store.query;
 
 import io.grape.codecs.Principal;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
@@ -32,7 +33,9 @@ final class ListCollectionsHandler implements ReadHandler {
         boolean isMetadata = group.groupId() == HostedGroups.METADATA;
         Catalog<Collection> stored = group.state().stores().collections();
         Catalog<?> catalog = isMetadata ? group.state().catalog() : stored;
-        String name = request.decode(new ListCollectionsDecoder()).name();
+        ListCollectionsDecoder list = request.decode(new ListCollectionsDecoder());
+        boolean listsDropped = list.listsDropped() == BooleanType.TRUE;
+        String name = list.name();
         CollectionDescriptor named = catalog.byName(name);
         Principal caller = replies.principal(request.sessionId());
         // The error is the same whether or not the collection exists.
@@ -40,8 +43,10 @@ final class ListCollectionsHandler implements ReadHandler {
             return request.reject(ErrorCode.FORBIDDEN, caller.describeDenial("access to '%.255s'".formatted(name)));
         }
         // During a change, a data group may resolve the name differently, so it reports all of its counts.
-        List<? extends CollectionDescriptor> candidates =
-                name.isEmpty() || !isMetadata ? catalog.all() : named == null ? List.of() : List.of(named);
+        List<? extends CollectionDescriptor> candidates = listsDropped ? catalog.dropped() : catalog.live();
+        if (isMetadata && !listsDropped && !name.isEmpty()) {
+            candidates = named == null ? List.of() : List.of(named);
+        }
         List<? extends CollectionDescriptor> all = candidates.stream()
                 .filter(collection -> caller.mayAccess(collection.name()))
                 .toList();
@@ -59,9 +64,11 @@ final class ListCollectionsHandler implements ReadHandler {
         for (CollectionDescriptor collection : all) {
             byte[] definition = collection.encodedDefinition();
             Collection local = stored.byId(collection.id());
+            long points = local == null ? 0 : VisiblePoints.count(group.data(), local.id(), meter);
             entries.next()
                     .collectionId(collection.id())
-                    .points(local == null ? 0 : VisiblePoints.count(group.data(), local.id(), meter))
+                    .points(points)
+                    .bytes(local == null ? 0 : bytes(group, local, points))
                     .unindexedVectors(local == null ? 0 : local.store().unindexedRows())
                     .unindexedPayloads(
                             local == null ? 0 : local.store().payloadIndex().pendingRows())
@@ -73,5 +80,12 @@ final class ListCollectionsHandler implements ReadHandler {
         collections.automaticIndexes(CatalogCodec.encodeAutomaticIndexes(automatic));
         replies.send(request.sessionId(), reply, collections.limit());
         return ErrorCode.OK;
+    }
+
+    /** Returns 0 only if the group has no points. While a shard changes its owner, no group may count them. */
+    private static long bytes(HostedGroup group, Collection collection, long visiblePoints) {
+        boolean isEmpty = visiblePoints == 0
+                && group.data().shards().readableShards().hidden().isEmpty();
+        return isEmpty ? 0 : collection.store().liveBytes();
     }
 }

@@ -48,7 +48,7 @@ final class ReadDispatcher implements ReadExecutor {
         try {
             return handler.execute(request, group, meter);
         } catch (DamagedPointException damage) {
-            Collection collection = group.state().stores().collections().byId(request.collectionId());
+            Collection collection = group.state().stores().collections().live(request.collectionId());
             if (collection == null) {
                 return Rejections.unknownCollection(request);
             }
@@ -61,7 +61,7 @@ final class ReadDispatcher implements ReadExecutor {
                 throw e instanceof VectorsException invalid ? asRejection(invalid) : e;
             }
             // The collection was dropped, or its store was replaced, after the handler looked it up.
-            boolean exists = group.state().stores().collections().byId(request.collectionId()) != null;
+            boolean exists = group.state().stores().collections().live(request.collectionId()) != null;
             return exists ? BackPressure.REPLICA_BUSY.reject(request) : Rejections.unknownCollection(request);
         } finally {
             if (handler.isSearch()) {

@@ -24,12 +24,12 @@ public final class VisiblePoints {
         if (!(state instanceof DataStateMachine data)) {
             return 0;
         }
-        return data.catalog().all().stream()
+        return data.catalog().live().stream()
                 .mapToLong(collection -> count(data, collection.id(), WorkMeter.UNLIMITED))
                 .sum();
     }
 
-    /** Returns the number of points in one collection of a data group, or 0 if it has been dropped. */
+    /** Returns the number of points in one collection of a data group, or 0 if it has been removed. */
     @SuppressWarnings("ReferenceEquality") // every change creates a new instance
     public static long count(DataStateMachine data, int collectionId, WorkMeter meter) {
         OwnedShards owned = data.shards();
@@ -68,8 +68,10 @@ public final class VisiblePoints {
 
     /** Returns whether every live row of a data group is a visible point. */
     static boolean areAllRows(DataStateMachine data) {
-        return data.catalog().all().stream()
-                .allMatch(collection -> areAllRows(collection, data.shards().readableShards()));
+        return data.catalog().dropped().isEmpty()
+                && data.catalog().all().stream()
+                        .allMatch(collection ->
+                                areAllRows(collection, data.shards().readableShards()));
     }
 
     private static boolean areAllRows(Collection collection, ReadableShards readable) {

@@ -7,12 +7,15 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
+import io.grape.codecs.sbe.DropCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.model.log.LogDecoder;
 import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
@@ -22,8 +25,10 @@ import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.CollectionDescriptor;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.deduplication.WriteDeduplicator;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -34,6 +39,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
     static final List<Operation> OPERATIONS = List.of(
             Operation.CREATE_COLLECTION,
             Operation.DROP_COLLECTION,
+            Operation.UNDROP_COLLECTION,
             Operation.RENAME_COLLECTION,
             Operation.PUBLISH_COLLECTION,
             Operation.ALTER_COLLECTION,
@@ -81,7 +87,7 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
             Edit edit = decode(request);
             edit.options().forEach(StrictSchemas::checkOptions);
-            CollectionDescriptor target = state.catalog().byId(request.collectionId());
+            CollectionDescriptor target = state.catalog().live(request.collectionId());
             if (edit instanceof Alter alter && target != null) {
                 CatalogCost.checkChanges(
                         alter.changes().size(), (long) target.encodedDefinition().length + request.length());
@@ -101,9 +107,6 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         try {
             decode(request).applyTo(editor);
             entry = editor.finish();
-            if (entry != null) {
-                CatalogCost.checkValues(state.catalog(), entry);
-            }
         } catch (GrapeException rejected) {
             outcome.finishRejected(reject(request, rejected));
             return;
@@ -125,16 +128,31 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
                 CollectionSchema schema = LogDecoder.schema(create.schema());
                 yield new Create(name, schema, create.mustBeNew() == BooleanType.TRUE);
             }
-            case DROP_COLLECTION -> editor -> editor.drop(id);
+            case DROP_COLLECTION -> {
+                DropCollectionDecoder drop = request.decode(new DropCollectionDecoder());
+                if (drop.droppedRevision() != 0) {
+                    yield editor -> editor.removeDropped(id, drop.droppedRevision());
+                }
+                Drop period =
+                        drop.isPermanent() == BooleanType.TRUE ? null : period(drop.droppedAtMs(), drop.retentionMs());
+                yield editor -> editor.drop(id, period);
+            }
+            case UNDROP_COLLECTION -> {
+                String name = request.decode(new UndropCollectionDecoder()).name();
+                Names.checkCollection(name);
+                yield editor -> editor.undrop(id, name);
+            }
             case RENAME_COLLECTION -> {
                 String name = request.decode(new RenameCollectionDecoder()).name();
                 Names.checkCollection(name);
                 yield editor -> editor.rename(id, name);
             }
             case PUBLISH_COLLECTION -> {
-                PublishRequest publish = PublishRequest.of(request.decode(new PublishCollectionDecoder()));
+                PublishCollectionDecoder message = request.decode(new PublishCollectionDecoder());
+                PublishRequest publish = PublishRequest.of(message);
                 publish.names().forEach(Names::checkCollection);
-                yield editor -> editor.publish(id, publish);
+                Drop period = period(message.droppedAtMs(), message.retentionMs());
+                yield editor -> editor.publish(id, publish, period, message.emptyCollectionId());
             }
             case ALTER_COLLECTION -> {
                 List<SchemaChange> changes = LogDecoder.schemaChanges(
@@ -148,6 +166,12 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
             }
             default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");
         };
+    }
+
+    private static @Nullable Drop period(long startMs, long retentionMs) {
+        return retentionMs <= 0
+                ? null
+                : new Drop(Instant.ofEpochMilli(startMs), Instant.ofEpochMilli(startMs + retentionMs));
     }
 
     private static ErrorCode reject(RequestView request, GrapeException cause) {

@@ -170,6 +170,7 @@ public final class ReplicaStores {
         discarded.forEach(collection -> disposal.beforeDiscard(collection.store()));
         for (Collection collection : next.all()) {
             collection.store().setDamagePolicy(damagePolicy);
+            collection.store().setIndexingPaused(collection.definition().isDropped());
             collection.store().payloadIndex().define(collection.schema());
         }
         collections = next;

@@ -330,7 +330,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
                         change,
                         index,
                         backupVersion(lastWriteIndex),
-                        stores.collections().all(),
+                        stores.collections().live(),
                         replies);
     }
 

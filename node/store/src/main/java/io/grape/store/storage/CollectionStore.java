@@ -165,4 +165,7 @@ public interface CollectionStore extends AutoCloseable {
     default long scrub(long maxBytes) {
         return 0;
     }
+
+    /** Stops or resumes the building of graphs. Apply thread only. */
+    default void setIndexingPaused(boolean isPaused) {}
 }

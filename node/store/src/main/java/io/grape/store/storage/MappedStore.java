@@ -73,6 +73,11 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
+    public void setIndexingPaused(boolean isPaused) {
+        collection.setIndexingPaused(isPaused);
+    }
+
+    @Override
     public long unindexedRows() {
         return collection.unindexedRows();
     }

@@ -32,7 +32,8 @@ public record TestAdmission(long maxInFlightBytes) {
         var groups = new HostedGroups(
                 List.of(leader(HostedGroups.METADATA, group.state()), group),
                 new ShardRouter(InitialShardTable.of(1, 1, List.of(0))));
-        var limits = new WriteLimits(NodeLimits.defaults(), maxInFlightBytes, DiskSpaceMonitor.UNLIMITED, 256 << 20);
+        var limits = new WriteLimits(
+                NodeLimits.defaults(), maxInFlightBytes, DiskSpaceMonitor.UNLIMITED, 256 << 20, () -> 0);
         return new WriteAdmission(groups, limits, _ -> null, (_, _) -> ErrorCode.OK);
     }
 

@@ -100,6 +100,10 @@ public final class Requests {
                 .sequence(sequence)
                 .acknowledgedThrough(0)
                 .collectionId(collectionId)
+                .droppedAtMs(0)
+                .retentionMs(0)
+                .droppedRevision(0)
+                .isPermanent(BooleanType.TRUE)
                 .knownIndex(knownIndex);
         length = MessageHeaderEncoder.ENCODED_LENGTH + drop.encodedLength();
         return this;

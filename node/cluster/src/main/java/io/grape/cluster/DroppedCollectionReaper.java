@@ -1,0 +1,180 @@
+package io.grape.cluster;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.RemoveDroppedEncoder;
+import io.grape.query.trace.PlanText;
+import io.grape.store.admission.ResidentMemory;
+import io.grape.store.capacity.NodeBudget;
+import io.grape.store.catalog.Catalog;
+import io.grape.store.catalog.Collection;
+import io.grape.store.catalog.CollectionDescriptor;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.request.DamagedPoints;
+import io.grape.store.storage.MappedStore;
+import io.grape.vectors.PointStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the metadata group to remove the dropped collections that are past their retention, that are damaged, or whose
+ * space this node needs. A request can be lost, so it is repeated while its reason lasts.
+ *
+ * <p>Every node runs this agent on its monitor thread.
+ */
+public final class DroppedCollectionReaper implements Agent {
+    private static final Logger LOG = LoggerFactory.getLogger(DroppedCollectionReaper.class);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int MAX_MEMORY_PERCENT = 90;
+
+    private final HostedGroups groups;
+    private final NodeBudget budget;
+    private final NodeLimits limits;
+    private final Proposer metadata;
+    private final NanoClock clock;
+    private final EpochClock wallClock;
+    private final ResidentMemory memory = ResidentMemory.ofProcess();
+
+    /** The directories of dropped collections. They outlast the removal until the next checkpoint. */
+    private final Map<Path, StoreFiles> directories = new HashMap<>();
+
+    private Set<Integer> requestedIds = Set.of();
+    private long lastPollNs;
+
+    private record StoreFiles(int collectionId, long bytes) {}
+
+    /**
+     * @param metadata proposes to the metadata group from this agent's thread
+     * @param clock schedules the work
+     * @param wallClock decides when a retention has ended
+     */
+    public DroppedCollectionReaper(
+            HostedGroups groups,
+            NodeBudget budget,
+            NodeLimits limits,
+            Proposer metadata,
+            NanoClock clock,
+            EpochClock wallClock) {
+        this.groups = groups;
+        this.budget = budget;
+        this.limits = limits;
+        this.metadata = metadata;
+        this.clock = clock;
+        this.wallClock = wallClock;
+        this.lastPollNs = clock.nanoTime();
+    }
+
+    @Override
+    public int doWork() {
+        Catalog<?> catalog = groups.metadata().state().catalog();
+        if (!catalog.dropped().isEmpty() && clock.nanoTime() - lastPollNs >= POLL_INTERVAL_NS) {
+            lastPollNs = clock.nanoTime();
+            requestRemovals(catalog);
+        }
+        return 0;
+    }
+
+    @Override
+    public String roleName() {
+        return "dropped-collections";
+    }
+
+    private void requestRemovals(Catalog<?> catalog) {
+        measureDirectories(catalog);
+        budget.disk().refresh();
+        long headroomBytes = headroomBytes();
+        boolean isMemoryShort = memory.usedPercent() >= MAX_MEMORY_PERCENT;
+        Set<Integer> requested = new HashSet<>();
+        for (CollectionDescriptor collection : catalog.dropped()) {
+            long freeingBytes = bytesOf(id -> catalog.byId(id) == null || requested.contains(id));
+            // The memory that a collection uses is unknown, so each removal waits for the effect of the last.
+            boolean isShort = isSpaceShort(headroomBytes - freeingBytes) || (isMemoryShort && freeingBytes == 0);
+            String reason =
+                    reasonToRemove(collection, isShort && !groups.dataGroups().isEmpty());
+            if (reason != null) {
+                requested.add(collection.id());
+                requestRemoval(collection, reason);
+            }
+        }
+        requestedIds = requested;
+    }
+
+    private @Nullable String reasonToRemove(CollectionDescriptor collection, boolean isShort) {
+        // A follower with a wrong clock must not shorten the retention.
+        Instant keptUntil =
+                Objects.requireNonNull(collection.definition().drop()).keptUntil();
+        if (groups.metadata().status().isLeader() && wallClock.time() >= keptUntil.toEpochMilli()) {
+            return "its retention has ended";
+        }
+        for (HostedGroup group : groups.dataGroups()) {
+            Collection local = group.data().catalog().byId(collection.id());
+            if (local != null
+                    && DamagedPoints.describe(group.data().quarantine(), local).isPresent()) {
+                return "it is damaged";
+            }
+        }
+        return isShort ? "this node is near its disk or memory limit" : null;
+    }
+
+    private void measureDirectories(Catalog<?> catalog) {
+        for (HostedGroup group : groups.dataGroups()) {
+            for (Collection collection : group.data().catalog().dropped()) {
+                PointStore store = MappedStore.of(collection.store()).points();
+                directories.put(store.directory(), new StoreFiles(collection.id(), store.fileBytes()));
+            }
+        }
+        directories.values().removeIf(files -> catalog.live(files.collectionId()) != null);
+        directories.keySet().removeIf(Files::notExists);
+    }
+
+    private long bytesOf(IntPredicate hasId) {
+        return directories.values().stream()
+                .filter(files -> hasId.test(files.collectionId()))
+                .mapToLong(StoreFiles::bytes)
+                .sum();
+    }
+
+    /** Returns more than write admission asks for, so that space is freed before a write is rejected. */
+    private long headroomBytes() {
+        long bytes = limits.inFlightBytes();
+        return bytes
+                + groups.dataGroups().stream()
+                        .flatMap(group -> group.data().catalog().live().stream())
+                        .mapToLong(
+                                collection -> collection.store().growthBytes(bytes / collection.fixedRowBytes(), bytes))
+                        .max()
+                        .orElse(bytes);
+    }
+
+    private boolean isSpaceShort(long neededBytes) {
+        return budget.disk().isNearReserve(neededBytes) || budget.checkCapacity(neededBytes) != ErrorCode.OK;
+    }
+
+    private void requestRemoval(CollectionDescriptor collection, String reason) {
+        if (!requestedIds.contains(collection.id())) {
+            LOG.info("Removing a dropped collection: name={} reason=\"{}\"", PlanText.name(collection.name()), reason);
+        }
+        var command = new RemoveDroppedEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+                .collectionId(collection.id())
+                .droppedRevision(collection.definition().revision());
+        metadata.offer(HostedGroups.METADATA, command.buffer(), command.limit());
+    }
+}
