@@ -134,6 +134,13 @@ test('plots the filtered vectors coloured by a field', async () => {
   await answer(/^Point/, 'Cancel');
 });
 
+test('finds similar points beyond the filter', async () => {
+  await enter('Filter', "text = 'king'");
+  await see('1–1 of 1 point');
+  await press('Find similar to');
+  await see('"queen"', card('Query'));
+});
+
 test('projects onto the directions of greatest variance', async () => {
   const results = await page.evaluate(async (samples) => {
     const { project } = await import('/dashboard/projection.js');
@@ -150,6 +157,18 @@ test('asks before it drops a collection', async () => {
   await dialog('Drop collection').waitFor({ state: 'hidden' });
   deepEqual(await result('GET', '/collections/sample/exists'), { exists: true });
   await button('Drop collection sample').click();
+  await answer('Drop collection', 'Drop');
+  await see('There are no collections yet');
+});
+
+test('brings back a dropped collection', async () => {
+  await see('20,000', card('Dropped collections'));
+  await screenshot('dropped collections');
+  await button('Undrop sample').click();
+  await dialog('Bring back').getByLabel('Name').fill('a & b');
+  await answer('Bring back', 'Undrop');
+  await see('1–10 of 20,000 points');
+  await button('Drop collection a & b').click();
   await answer('Drop collection', 'Drop');
   await see('There are no collections yet');
 });
@@ -219,7 +238,8 @@ test('filters points and escapes payloads', async () => {
   equal(await page.locator('main img, main script').count(), 0);
 });
 
-test('keeps the applied filter when it finds similar points', async () => {
+test('keeps the applied filter on request', async () => {
+  await page.getByLabel('only among matching points').check();
   await page.getByLabel('Filter').fill('year = 1');
   for (const [list, from, to] of [['Points', 3, 4], ['Query', 4, 3]]) {
     await button(`Find similar to ${idOf(from)}`, card(list)).click();
@@ -347,6 +367,26 @@ test('deletes a point only under its own shard key', async () => {
   await answer('Delete point', 'Delete');
   await see('No points match');
   deepEqual((await result('POST', '/collections/tenants/points/scroll', '{}')).points.map((kept) => kept.shard_key), ['a']);
+});
+
+test('leads a scoped key to its collections and browses in strict mode', async () => {
+  await send('PUT', '/collections/strict', JSON.stringify({
+    vectors: { size: 1, distance: 'Dot' },
+    strict_mode_config: { enabled: true, max_query_limit: 2, max_timeout: 30, search_allow_exact: false, unindexed_filtering_retrieve: false },
+  }));
+  await send('PUT', '/collections/strict/points', '{"batch": {"ids": [1, 2, 3, 4], "vectors": [[1], [2], [3], [4]]}}');
+  await open('Cluster');
+  await see('Last backup');
+  await useKey(process.env.GRAPE_SCOPED_KEY);
+  await open('strict');
+  await see('1–2 of 4 points');
+  await see('max_query_limit', card('Strict mode'));
+  await press('Find similar to 1');
+  await see('2 hits');
+  await press('Plot vectors');
+  await see('2 vectors');
+  await screenshot('strict mode');
+  await useKey(adminKey);
 });
 
 test('fits a narrow window', async () => {

@@ -36,8 +36,9 @@ class ConsoleTest {
         ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, new SecureRandom());
         ApiKey.Generated writer = ApiKey.generate("writer", Role.WRITE, new SecureRandom());
         ApiKey.Generated reader = ApiKey.generate("reader", Role.READ, new SecureRandom());
+        ApiKey.Generated scoped = ApiKey.generate("scoped", Role.READ, List.of("strict"), new SecureRandom());
         Path keys = directory.resolve("keys");
-        KeyFile.write(keys, List.of(admin.key(), writer.key(), reader.key()));
+        KeyFile.write(keys, List.of(admin.key(), writer.key(), reader.key(), scoped.key()));
         List<String> program = new ArrayList<>(List.of("env", "GRAPE_SECURITY_KEYS_FILE=" + keys));
         String home = "-Dgrape.home=" + Path.of("../..").toAbsolutePath();
         program.addAll(JavaCommand.of(GrapeCli.class.getName(), List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", home)));
@@ -49,11 +50,18 @@ class ConsoleTest {
             cluster.awaitGateways(TIMEOUT);
             unbalance(cluster, admin.token());
             Map<String, String> environment = Map.of(
-                    "GRAPE_URL", cluster.httpUrl(1),
-                    "GRAPE_ADMIN_KEY", admin.token(),
-                    "GRAPE_WRITE_KEY", writer.token(),
-                    "GRAPE_READ_KEY", reader.token(),
-                    "GRAPE_PIDS", cluster.pid(1) + "," + cluster.pid(2) + "," + cluster.pid(3));
+                    "GRAPE_URL",
+                    cluster.httpUrl(1),
+                    "GRAPE_ADMIN_KEY",
+                    admin.token(),
+                    "GRAPE_WRITE_KEY",
+                    writer.token(),
+                    "GRAPE_READ_KEY",
+                    reader.token(),
+                    "GRAPE_SCOPED_KEY",
+                    scoped.token(),
+                    "GRAPE_PIDS",
+                    cluster.pid(1) + "," + cluster.pid(2) + "," + cluster.pid(3));
 
             assertThat(Programs.node(environment, "src/test/javascript/console.test.js"))
                     .containsPattern("pass [1-9]");

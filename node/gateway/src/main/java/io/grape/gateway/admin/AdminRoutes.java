@@ -150,7 +150,9 @@ public final class AdminRoutes {
     }
 
     private static JsonNode caller(Call call) {
-        return Trees.object().put("role", call.caller().role().name().toLowerCase(Locale.ROOT));
+        return Trees.object()
+                .put("role", call.caller().role().name().toLowerCase(Locale.ROOT))
+                .put("scoped", call.caller().isScoped());
     }
 
     private Reply sample() {

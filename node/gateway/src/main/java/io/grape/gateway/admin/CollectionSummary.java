@@ -4,10 +4,13 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.StrictMode;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A collection's schema, size and indexing backlog. Unlike Qdrant's collection info, it is cheap enough to poll. */
 record CollectionSummary(
@@ -18,7 +21,9 @@ record CollectionSummary(
         long unindexedPayloads,
         List<Vector> vectors,
         List<Index> indexes,
-        List<String> automaticIndexes) {
+        List<String> automaticIndexes,
+        String expiryField,
+        ObjectNode strictMode) {
     record Vector(String name, VectorSpec.Kind kind, int dimension, Metric metric, Datatype datatype) {
         static Vector of(VectorColumn column) {
             VectorSpec spec = column.spec();
@@ -29,6 +34,7 @@ record CollectionSummary(
     record Index(String path, IndexType type) {}
 
     static CollectionSummary of(CollectionInfo info) {
+        StrictMode strict = Objects.requireNonNullElse(StrictMode.of(info.schema()), StrictMode.enabled(false));
         return new CollectionSummary(
                 info.name(),
                 info.aliases(),
@@ -41,6 +47,8 @@ record CollectionSummary(
                                 entry.getKey().toString(), entry.getValue().type()))
                         .sorted(Comparator.comparing(Index::path))
                         .toList(),
-                info.automaticIndexes());
+                info.automaticIndexes(),
+                Objects.toString(info.schema().expiryField(), ""),
+                strict.config());
     }
 }

@@ -1,13 +1,13 @@
 // The list of collections, and the page of one collection.
 import { collectionPath, get } from './api.js';
-import { count, plural, vectorName } from './format.js';
+import { bytes, count, plural, time, toNumber, vectorName } from './format.js';
 import { vectorPlot } from './plot.js';
 import { pointOpener } from './point.js';
 import { pointBrowser } from './points.js';
 import { queryEditor } from './query.js';
 import { hasRole, refreshRole } from './roles.js';
 import { sampleButton } from './sample.js';
-import { createCollectionButton, createIndexButton, dropCollectionButton, dropIndexButton } from './schema.js';
+import { createCollectionButton, createIndexButton, dropCollectionButton, dropIndexButton, undropButton } from './schema.js';
 import { badge, card, empty, fill, h, heading, live, loading, muted, patch, progress, stats, table } from './ui.js';
 
 const collectionLink = (name) => `#/collections?${new URLSearchParams({ name })}`;
@@ -37,12 +37,24 @@ function collectionTable(collections) {
     ['Points', ({ points }) => count(points), 'number']);
 }
 
+function droppedTable(dropped, onRestored) {
+  const isLatest = (row) => dropped.find(({ name }) => name === row.name) === row;
+  return table(dropped,
+    ['Name', (row) => row.name],
+    ['Dropped', (row) => time(row.dropped_at)],
+    ['Kept until', (row) => time(row.kept_until)],
+    ['Points', (row) => count(row.points), 'number'],
+    ['Size', (row) => bytes(row.bytes), 'number'],
+    ['Action', (row) => (isLatest(row) ? undropButton(row.name, onRestored) : muted('Undrop the later one first')), 'number']);
+}
+
 export function collectionsPage(signal) {
-  const [list, total] = [loading(), muted('')];
+  const [list, droppedList, total] = [loading(), h('div'), muted('')];
   const visit = (name) => signal.aborted || location.assign(collectionLink(name));
   async function refresh() {
     await refreshRole(signal);
-    const collections = await get('/grape/v1/collections', signal);
+    const [collections, dropped] = await Promise.all([get('/grape/v1/collections', signal), get('/grape/v1/dropped', signal)]);
+    patch(droppedList, dropped.length > 0 && card('Dropped collections', droppedTable(dropped, visit)));
     patch(total, plural(collections.length, 'collection'));
     patch(list,
       collections.length > 0 && collectionTable(collections),
@@ -54,6 +66,7 @@ export function collectionsPage(signal) {
   return [
     heading('Collections', h('div.actions', {}, total, createCollectionButton(visit))),
     live(signal, refresh, h('div.card', {}, list)),
+    droppedList,
   ];
 }
 
@@ -72,11 +85,18 @@ function schema({ vectors, indexes: explicit, automatic_indexes: automatic }, cr
       ['Action', (index) => index.type !== 'automatic' && dropButton(index.path), 'number']), createButton));
 }
 
-function pointTools(path, vectors, signal) {
+function strictLimits({ enabled, ...limits }) {
+  return enabled && Object.keys(limits).length > 0 && card('Strict mode', table(Object.entries(limits),
+    ['Setting', ([name]) => h('code', {}, name)],
+    ['Value', ([, value]) => JSON.stringify(value), 'number']));
+}
+
+/** `allowed` lowers a number of points to what strict mode lets one request return. */
+function pointTools(path, vectors, allowed, signal) {
   const open = pointOpener(path, () => tools.forEach((tool) => tool.reload()), signal);
-  const editor = queryEditor(path, vectors, open, signal);
-  const browser = pointBrowser(path, { open, findSimilar: editor.findSimilar, onSelected: () => plot.reload() }, signal);
-  const plot = vectorPlot(path, vectors, { open, selection: browser.selection }, signal);
+  const editor = queryEditor(path, vectors, { open, allowed }, signal);
+  const browser = pointBrowser(path, { open, allowed, findSimilar: editor.findSimilar, onSelected: () => plot.reload() }, signal);
+  const plot = vectorPlot(path, vectors, { open, allowed, selection: browser.selection }, signal);
   const tools = [browser, plot, editor];
   return tools.map((tool) => tool.element);
 }
@@ -85,6 +105,7 @@ export function collectionPage(name, signal) {
   const path = collectionPath(name);
   const [actions, overview, tools] = [h('div'), loading(), h('div')];
   const onAltered = () => signal.aborted || refresh();
+  const allowed = (limit) => Math.min(limit, toNumber(collection.strict_mode.max_query_limit ?? limit));
   let collection;
 
   async function refresh() {
@@ -98,10 +119,13 @@ export function collectionPage(name, signal) {
         Indexing: indexing(collection),
         'Unindexed vectors': count(collection.unindexed_vectors),
         'Unindexed payloads': count(collection.unindexed_payloads),
+        Expiry: collection.expiry_field ? h('code', {}, collection.expiry_field) : 'Off',
+        'Strict mode': collection.strict_mode.enabled ? 'On' : 'Off',
       }),
+      strictLimits(collection.strict_mode),
       schema(collection, createIndexButton(path, () => collection.indexes, onAltered), (field) => dropIndexButton(path, field, onAltered)));
     if (!tools.hasChildNodes()) {
-      fill(tools, pointTools(path, collection.vectors, signal));
+      fill(tools, pointTools(path, collection.vectors, allowed, signal));
     }
   }
 

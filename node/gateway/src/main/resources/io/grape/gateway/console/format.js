@@ -5,6 +5,7 @@ const significant = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 })
 
 export const count = (value) => whole.format(value);
 export const decimal = (value) => significant.format(Math.abs(value) < 0.001 ? 0 : value);
+export const time = (text) => new Date(text).toLocaleString('en', { dateStyle: 'medium', timeStyle: 'short', hourCycle: 'h23' });
 export const plural = (value, noun) => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 export const pointId = (id) => (typeof id === 'string' ? id : JSON.stringify(id));
 export const vectorName = (name) => name || '(default)';

@@ -1,10 +1,12 @@
 // Entry point: shows the page that the URL fragment names, and asks for an API key when the node requires one.
-import { apiKey } from './api.js';
+import { apiKey, get } from './api.js';
 import { clusterPage } from './cluster.js';
 import { collectionPage, collectionsPage } from './collections.js';
 import { closeDialogs } from './dialogs.js';
 import { restPage } from './rest.js';
 import { shardsPage } from './shards.js';
+
+const CLUSTER_PAGES = ['#/cluster', '#/shards'];
 
 const main = document.querySelector('main');
 const dialog = document.querySelector('dialog');
@@ -28,6 +30,21 @@ function route(signal) {
   }
 }
 
+/** A scoped key may not see the cluster, so it is led to its collections. */
+async function applyScope(path, signal) {
+  // The page itself reports a failure.
+  const { scoped } = await get('/grape/v1/caller', signal).catch(() => ({}));
+  if (signal.aborted) {
+    return;
+  }
+  for (const link of document.querySelectorAll('nav a')) {
+    link.hidden = scoped && CLUSTER_PAGES.includes(link.hash);
+  }
+  if (scoped && CLUSTER_PAGES.includes(path)) {
+    location.replace('#/collections');
+  }
+}
+
 function show() {
   visit.abort();
   closeDialogs();
@@ -35,6 +52,7 @@ function show() {
   hasPrompted = false;
   const [path, elements] = route(visit.signal);
   main.replaceChildren(...elements);
+  applyScope(path, visit.signal);
   document.title = `${main.querySelector('h1').textContent} · Grape`;
   for (const link of document.querySelectorAll('nav a')) {
     link.ariaCurrent = link.hash === path ? 'page' : null;

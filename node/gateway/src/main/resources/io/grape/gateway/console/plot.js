@@ -47,7 +47,7 @@ function legendEntry([colour, label]) {
 }
 
 /** Returns the card, if there are dense vectors, and a function that draws an existing plot again. */
-export function vectorPlot(path, vectors, { selection, open }, pageSignal) {
+export function vectorPlot(path, vectors, { selection, open, allowed }, pageSignal) {
   const dense = vectors.filter((vector) => vector.kind === 'dense');
   const output = h('div');
   const present = presenter(output, pageSignal);
@@ -75,7 +75,7 @@ export function vectorPlot(path, vectors, { selection, open }, pageSignal) {
 
   async function draw(signal) {
     const { name, metric } = dense[using.selectedIndex];
-    const query = { ...selection(), query: { sample: 'random' }, limit: size.valueAsNumber, with_payload: true, with_vector: name ? [name] : true };
+    const query = { ...selection(), query: { sample: 'random' }, limit: allowed(size.valueAsNumber), with_payload: true, with_vector: name ? [name] : true };
     const vectorOf = ({ vector }) => (Array.isArray(vector) ? vector : vector[name]);
     const points = (await post(`${path}/points/query`, query, signal)).points.filter((point) => Array.isArray(vectorOf(point)));
     if (points.length === 0) {

@@ -38,7 +38,7 @@ function parseShardKey(text) {
 }
 
 /** Returns the card, and functions that return the applied filter and shard key and that read the current page again. */
-export function pointBrowser(path, { open, findSimilar, onSelected }, pageSignal) {
+export function pointBrowser(path, { open, allowed, findSimilar, onSelected }, pageSignal) {
   const output = loading();
   const present = presenter(output, pageSignal);
   const where = h('input', { ariaLabel: 'Filter', placeholder: "year >= 2020 and lang in ('en', 'fr')", spellcheck: false });
@@ -48,7 +48,7 @@ export function pointBrowser(path, { open, findSimilar, onSelected }, pageSignal
   /** `offsets` holds the first id and the number of earlier points for each page from the second to the one to show. */
   async function page(selection, total, offsets, signal) {
     const { points, next_page_offset: next } =
-      await post(`${path}/points/scroll`, { ...selection, limit: PAGE_SIZE, offset: offsets.at(-1)?.id }, signal);
+      await post(`${path}/points/scroll`, { ...selection, limit: allowed(PAGE_SIZE), offset: offsets.at(-1)?.id }, signal);
     if (points.length === 0 && offsets.length > 0) {
       return page(selection, total, offsets.slice(0, -1), signal);
     }
@@ -73,7 +73,8 @@ export function pointBrowser(path, { open, findSimilar, onSelected }, pageSignal
   }
 
   async function countedPage({ selection, offsets }, signal) {
-    const matches = await post(`${path}/points/count`, selection, signal);
+    // Strict mode may forbid exact requests. Grape's count is exact in either case.
+    const matches = await post(`${path}/points/count`, { ...selection, exact: false }, signal);
     return page(selection, matches.count, offsets, signal);
   }
 

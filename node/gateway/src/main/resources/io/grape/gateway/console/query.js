@@ -4,8 +4,6 @@ import { count, decimal, plural, vectorName } from './format.js';
 import { pointTable } from './points.js';
 import { badge, card, empty, form, h, muted, presenter, submitOnCtrlEnter, table } from './ui.js';
 
-const requestText = (request) => JSON.stringify({ ...request, limit: 10, with_payload: true }, null, 2);
-
 function planTable(plans) {
   return table(plans,
     ['Stage', ({ stage }) => h('code', {}, stage)],
@@ -19,7 +17,9 @@ function planTable(plans) {
 }
 
 /** Returns the card, a function that repeats the last query and, if there are vectors, one that searches near a point. */
-export function queryEditor(path, vectors, open, pageSignal) {
+export function queryEditor(path, vectors, { open, allowed }, pageSignal) {
+  const requestText = (request) => JSON.stringify({ ...request, limit: allowed(10), with_payload: true }, null, 2);
+  const keepsFilter = h('input', { type: 'checkbox', onchange: () => lastSearch && searchNear(...lastSearch) });
   const output = h('div');
   const present = presenter(output, pageSignal);
   const using = h('select', {}, vectors.map(({ name }) => h('option', { value: name }, vectorName(name))));
@@ -27,6 +27,7 @@ export function queryEditor(path, vectors, open, pageSignal) {
     requestText({ query: { sample: 'random' } }));
   const findSimilar = vectors.length > 0 && searchNear;
   let submitted;
+  let lastSearch;
 
   function submit() {
     submitted = text.value;
@@ -49,14 +50,19 @@ export function queryEditor(path, vectors, open, pageSignal) {
     ];
   }
 
-  async function searchNear({ id, shard_key: shardKey }, filter) {
-    text.value = requestText({ query: id, using: using.value || undefined, filter, shard_key: shardKey });
+  async function searchNear(point, listFilter) {
+    lastSearch = [point, listFilter];
+    const filter = keepsFilter.checked ? listFilter : undefined;
+    text.value = requestText({ query: point.id, using: using.value || undefined, filter, shard_key: point.shard_key });
     text.focus({ preventScroll: true });
     await submit();
     element.scrollIntoView();
   }
 
   const editor = form('form.toolbar', submit, text, h('button.primary', {}, 'Run query'), muted('Ctrl+Enter'));
-  const element = card('Query', [editor, output], vectors.length > 1 && h('label.inline', {}, 'Find similar by', using));
+  const choices = findSimilar && h('div.actions', {},
+    vectors.length > 1 && h('label.inline', {}, 'Find similar by', using),
+    h('label.inline', {}, keepsFilter, 'Find similar only among matching points'));
+  const element = card('Query', [editor, output], choices);
   return { element, findSimilar, reload: () => submitted && present(run) };
 }

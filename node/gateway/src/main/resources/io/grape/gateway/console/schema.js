@@ -25,11 +25,23 @@ export function createCollectionButton(onCreated) {
 }
 
 export function dropCollectionButton(name, onDropped) {
-  const onclick = () => askFirst(`Drop collection "${name}"?`, 'All its points are deleted. This cannot be undone.', 'Drop', async () => {
+  const consequence = 'If it has points and the nodes have space, it can be brought back for a time: 24 hours by default.';
+  const onclick = () => askFirst(`Drop collection "${name}"?`, consequence, 'Drop', async () => {
     await send('DELETE', collectionPath(name));
     onDropped();
   });
   return requires('admin', h('button.red', { ariaLabel: `Drop collection ${name}`, onclick }, 'Drop collection'));
+}
+
+export function undropButton(name, onRestored) {
+  function onclick() {
+    const newName = h('input', { required: true, spellcheck: false, value: name });
+    openDialog(`Bring back "${name}"`, field('Name', newName), h('button.primary', {}, 'Undrop'), async () => {
+      await send('POST', `/grape/v1${collectionPath(name)}/undrop?as=${encodeURIComponent(newName.value)}`);
+      onRestored(newName.value);
+    });
+  }
+  return requires('admin', h('button.small', { ariaLabel: `Undrop ${name}`, onclick }, 'Undrop'));
 }
 
 export function createIndexButton(path, currentIndexes, onCreated) {
