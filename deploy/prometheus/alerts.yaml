@@ -172,6 +172,14 @@ groups:
           summary: "The certificate of {{ $labels.instance }} expires within 14 days"
           description: "New connections fail once it has expired."
           runbook: docs/how-to/security.md#rotate-certificates
+      - alert: GrapeBackupOverdue
+        expr: time() - max without (instance, pod) (grape_last_backup_timestamp_seconds) > 26 * 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "No backup has succeeded in the last 26 hours"
+          description: "Check the backup job, or schedule one."
+          runbook: docs/how-to/backup.md#schedule-backups
       - alert: GrapeRepliesDropped
         expr: rate(grape_replies_dropped_total[5m]) > 10
         for: 5m

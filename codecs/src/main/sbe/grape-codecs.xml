@@ -640,6 +640,7 @@
         <field name="activeFeatureVersion" id="20" type="int32" description="Feature version that the replica has activated"/>
         <field name="supportedFeatureVersion" id="21" type="int32" description="Highest feature version that the node supports"/>
         <field name="clusterUid" id="40" type="int64" description="Random identifier of the cluster, or 0 until it has been assigned"/>
+        <field name="lastBackupMs" id="60" type="int64" description="When the last backup succeeded, in ms since the epoch, or 0"/>
         <data name="syncPolicy" id="14" type="varStringEncoding" description="Name of the journal sync policy"/>
         <data name="dataDirectory" id="15" type="varStringEncoding" description="Path of the data directory"/>
         <data name="version" id="16" type="varStringEncoding" description="Grape version"/>
@@ -1079,6 +1080,11 @@
         <field name="pinId" id="3" type="int64" description="Random number that identifies one attempt of a backup"/>
         <field name="groupId" id="4" type="int32" description="Target group; null = the metadata group"/>
         <field name="action" id="5" type="PinAction" description="The step"/>
+    </sbe:message>
+    <sbe:message name="RecordBackup" id="582" description="Records in the metadata log that a backup has succeeded">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="timeMs" id="3" type="int64" description="Set by the leader: its clock, in ms since the epoch"/>
     </sbe:message>
     <sbe:message name="PinReply" id="541" description="Describes the pin after a ChangePin; a missing pin is reported as COMPACTED">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

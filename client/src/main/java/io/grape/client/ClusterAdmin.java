@@ -59,6 +59,11 @@ public final class ClusterAdmin {
         return router.await(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::clusterUid);
     }
 
+    /** Records that a backup of all collections has just succeeded; see {@link ClusterStatus#lastBackup}. */
+    public void recordBackup() {
+        router.await(router.request().recordBackup(), ReplyDecoder::write);
+    }
+
     /**
      * Adds a node under an id that the cluster chooses, as {@code grape serve --join} does. If a member already has the
      * endpoint, its id is returned instead, so the call can be repeated.

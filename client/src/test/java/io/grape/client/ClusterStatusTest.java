@@ -98,6 +98,7 @@ class ClusterStatusTest {
                 desiredReplicas,
                 FeatureVersion.BASELINE,
                 FeatureVersion.LATEST,
+                0,
                 problems);
     }
 

@@ -31,6 +31,7 @@ import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebuildCollectionDecoder;
+import io.grape.codecs.sbe.RecordBackupDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.RouteReplyDecoder;
@@ -139,6 +140,14 @@ public enum Operation {
             Kind.INLINE,
             Role.READ,
             Routing.ANY_GROUP,
+            Merge.NONE),
+    /** Records that a backup has succeeded. It needs only the role that the backup itself needs. */
+    RECORD_BACKUP(
+            RecordBackupDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.READ,
+            Routing.METADATA,
             Merge.NONE),
     /** Writes points in their stored form, for a restore. The client addresses each part to its group. */
     IMPORT_ROWS(

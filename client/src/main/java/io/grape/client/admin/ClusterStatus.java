@@ -2,8 +2,10 @@ package io.grape.client.admin;
 
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.Health;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +127,14 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards, He
     /** Returns the feature version that the metadata group has activated, or 0 if no node responded. */
     public int featureVersion() {
         return groups.getFirst().featureVersion();
+    }
+
+    /** Returns when the last backup succeeded, to the second, or nothing if none has or no node responded. */
+    public Optional<Instant> lastBackup() {
+        return groups.getFirst().replicas().stream()
+                .max(Comparator.comparingLong(NodeStatus::appliedIndex))
+                .filter(status -> status.lastBackupMs() > 0)
+                .map(status -> Instant.ofEpochSecond(status.lastBackupMs() / 1000));
     }
 
     /** Returns the number of points in all collections. */

@@ -26,6 +26,7 @@ import java.util.List;
  * @param desiredReplicas number of replicas that a data group should have; 0 for the metadata group
  * @param activeFeatureVersion the feature version that the replica has activated
  * @param supportedFeatureVersion the highest feature version that the node supports
+ * @param lastBackupMs when the cluster's last backup succeeded, in milliseconds since the epoch, or 0
  * @param problems in the status of the metadata group, what the node observes about the progress and storage of all its
  *     groups; otherwise empty
  */
@@ -49,6 +50,7 @@ public record NodeStatus(
         int desiredReplicas,
         int activeFeatureVersion,
         int supportedFeatureVersion,
+        long lastBackupMs,
         List<Problem> problems) {
     /** Returns whether the node considers itself the group's leader. */
     public boolean isLeader() {

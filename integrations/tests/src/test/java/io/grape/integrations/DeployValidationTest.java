@@ -23,9 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 class DeployValidationTest {
     private static final Path DEPLOY = Path.of("../../deploy");
     private static final Map<String, String> RESOURCES = Map.of(
-            "Service", "/api/v1/namespaces/default/services",
-            "PodDisruptionBudget", "/apis/policy/v1/namespaces/default/poddisruptionbudgets",
-            "StatefulSet", "/apis/apps/v1/namespaces/default/statefulsets");
+            "Service",
+            "/api/v1/namespaces/default/services",
+            "PodDisruptionBudget",
+            "/apis/policy/v1/namespaces/default/poddisruptionbudgets",
+            "CronJob",
+            "/apis/batch/v1/namespaces/default/cronjobs",
+            "StatefulSet",
+            "/apis/apps/v1/namespaces/default/statefulsets");
 
     private final List<Process> servers = new ArrayList<>();
 
@@ -66,6 +71,8 @@ class DeployValidationTest {
                 Files.readString(DEPLOY.resolve("kubernetes/grape.yaml")).split("(?m)^---$", -1));
         assertThatThrownBy(() -> create(objects.getLast().replace("livenessProbe", "livenessProb")))
                 .hasMessageContaining("unknown field");
+        assertThat(create(Files.readString(DEPLOY.resolve("kubernetes/backup.yaml"))))
+                .doesNotContainIgnoringCase("warning:");
         for (String object : objects) {
             assertThat(create(object)).doesNotContainIgnoringCase("warning:");
         }

@@ -2,12 +2,14 @@ package io.grape.cli;
 
 import io.grape.backup.Backup;
 import io.grape.backup.BackupInfo;
+import io.grape.backup.BackupListener;
 import io.grape.backup.BackupRepository;
 import io.grape.backup.BackupStatus;
 import io.grape.backup.BackupStatus.State;
 import io.grape.backup.Restore;
 import io.grape.client.GrapeClient;
 import io.grape.model.json.Trees;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
@@ -55,6 +57,16 @@ final class BackupCommand extends BaseCommand implements Runnable {
         }
     }
 
+    private record Warnings(PrintWriter err) implements BackupListener {
+        @Override
+        public void onProgress(String collection, long points, long totalPoints) {}
+
+        @Override
+        public void onWarning(String message) {
+            err.println("Warning: " + message);
+        }
+    }
+
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: create, list, verify, prune or restore");
@@ -73,7 +85,10 @@ final class BackupCommand extends BaseCommand implements Runnable {
             @Option(names = "--full", description = "Share no data with earlier backups") boolean isFull) {
         try (BackupRepository repository = location.open();
                 GrapeClient client = options.connect()) {
-            BackupInfo info = Backup.to(repository).full(isFull).run(client);
+            BackupInfo info = Backup.to(repository)
+                    .full(isFull)
+                    .listener(new Warnings(err()))
+                    .run(client);
             BackupStatus status = new BackupStatus(info.id(), State.COMPLETE, info, "");
             new ResultPrinter(spec, output).print(() -> json(status), () -> Stream.of(line(status)));
         }
@@ -172,7 +187,11 @@ final class BackupCommand extends BaseCommand implements Runnable {
                     @Nullable
                     String newName,
             @Option(names = "--overwrite", description = "Replace existing collections and aliases of the same names")
-                    boolean mayOverwrite) {
+                    boolean mayOverwrite,
+            @Option(
+                            names = "--no-expiry",
+                            description = "Turn expiry off in the restored collections, so that they keep every point")
+                    boolean omitsExpiry) {
         location.rules().requires("--as", "--collection");
         try (BackupRepository repository = location.open()) {
             Restore restore = id == null ? Restore.latest(repository) : Restore.of(repository, id);
@@ -181,7 +200,10 @@ final class BackupCommand extends BaseCommand implements Runnable {
             }
             BackupInfo info;
             try (GrapeClient client = options.connect()) {
-                info = restore.overwrite(mayOverwrite).run(client);
+                info = restore.overwrite(mayOverwrite)
+                        .expiry(!omitsExpiry)
+                        .listener(new Warnings(err()))
+                        .run(client);
             }
             new ResultPrinter(spec, output)
                     .print(

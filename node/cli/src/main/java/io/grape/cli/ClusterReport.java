@@ -8,6 +8,7 @@ import io.grape.client.admin.NodeStatus;
 import io.grape.shards.health.Problem;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -104,6 +105,8 @@ record ClusterReport(ClusterStatus cluster) {
         }
         out.println();
         out.println(cluster.atomicity().replace(". ", "." + System.lineSeparator()));
+        out.println(
+                "Last backup: " + cluster.lastBackup().map(Instant::toString).orElse("none"));
         out.println();
         out.printf(
                 NODE_ROW_FORMAT,
@@ -188,6 +191,8 @@ record ClusterReport(ClusterStatus cluster) {
         json.writeNumberProperty("greatestLag", maxLag());
         json.writeNumberProperty("featureVersion", cluster.featureVersion());
         json.writeStringProperty("atomicity", cluster.atomicity());
+        json.writeStringProperty(
+                "lastBackup", cluster.lastBackup().map(Instant::toString).orElse(null));
         json.writeArrayPropertyStart("groups");
         groups().forEach(group -> write(json, group));
         json.writeEndArray();

@@ -174,6 +174,37 @@ class BackupTest {
     }
 
     @Test
+    void restoreWarnsAboutExpiredPointsAndCanKeepThem() {
+        CollectionClient sessions = client.createCollection("sessions", 1, Metric.DOT);
+        sessions.upsert(Point.of(1).payload(Map.of("until", "2000-01-01")), Point.of(2));
+        // The result is a backup from before the first point expired.
+        Manifest saved = backUp();
+        Manifest.Entry entry = saved.select("sessions", null);
+        sessions.setExpiry("until");
+        var expiring = new Manifest.Entry(sessions.describe().definition(), entry.ranges());
+        String id = repository().begin(Instant.now());
+        repository().commit(new Manifest(id, saved.clusterUid(), true, List.of(expiring)));
+        List<String> warnings = new ArrayList<>();
+        Restore restore = Restore.of(repository(), id).listener(new BackupListener() {
+            @Override
+            public void onProgress(String collection, long points, long totalPoints) {}
+
+            @Override
+            public void onWarning(String message) {
+                warnings.add(message);
+            }
+        });
+
+        restore.collection("sessions", "kept").expiry(false).run(client);
+        restore.collection("sessions", "copy").expiry(true).run(client);
+
+        assertThat(warnings).singleElement().asString().contains("1 of the 2 restored points of 'copy'");
+        Wait.until("expiry", () -> client.on("copy").count().points() == 1);
+        assertThat(client.on("kept").count().points()).isEqualTo(2);
+        assertThat(client.on("kept").info().schema().expiryField()).isNull();
+    }
+
+    @Test
     void pointsExpireUnderTheirShardKeyAlsoAfterARestore() {
         CollectionClient sessions = client.createCollection(
                 "sessions", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY));

@@ -8,6 +8,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
+import io.grape.model.filter.Filter;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.raft.core.BootstrapPolicy;
@@ -80,6 +83,10 @@ class AuditTest {
                     .clientConfig()
                     .credentials(alice.getBytes(StandardCharsets.US_ASCII))
                     .build())) {
+                for (int i = 0; i < 2; i++) {
+                    admin.on("b").delete(Selector.where(Filter.field("owner").eq("private")));
+                }
+                admin.on("b").update(Update.delete(Selector.ids(1)));
                 admin.on("b").rename("c");
             }
             send(http, bob, "POST", url + "b/points/count");
@@ -101,7 +108,11 @@ class AuditTest {
                         line("bob", "QUERY", "collection id 2", "FORBIDDEN"),
                         "'bob' does not permit access to 'c'",
                         line("(unknown)", "CONNECT", "", "AUTHENTICATION_FAILED"))
-                .doesNotContain("grape_");
+                .doesNotContain("grape_", "private");
+        String deletion = line("alice", "DELETE_BY_FILTER", "b: points filter=[owner]", "OK");
+        assertThat(lines)
+                .filteredOn(line -> line.matches(".*DELETE_BY_FILTER.*OK"))
+                .containsExactly(deletion, deletion);
     }
 
     private void assertBackupIsDenied(NodeConfig config, String scopedKey) throws IOException {

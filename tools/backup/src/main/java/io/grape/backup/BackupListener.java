@@ -1,9 +1,11 @@
 package io.grape.backup;
 
+import org.slf4j.LoggerFactory;
+
 /** Observes a {@link Backup} or a {@link Restore}, on the thread that runs it. Throwing an exception stops the run. */
 @FunctionalInterface
 public interface BackupListener {
-    /** Ignores all events. */
+    /** Ignores the progress. */
     BackupListener NONE = (_, _, _) -> {};
 
     /**
@@ -14,4 +16,9 @@ public interface BackupListener {
      * @param totalPoints its size; in a backup, concurrent writes can make the final number differ
      */
     void onProgress(String collection, long points, long totalPoints);
+
+    /** Called with something that the user should know, although the run succeeds. Logs it by default. */
+    default void onWarning(String message) {
+        LoggerFactory.getLogger(BackupListener.class).warn(message);
+    }
 }

@@ -54,7 +54,15 @@ final class BackupWriter {
     Manifest create(boolean isFull) {
         // Fails for a key that is limited to some collections, whose backup would silently omit the others.
         var _ = retries.get(client::status);
-        return create(isFull, retries.get(() -> awaitClusterUid(client)), client.bulk()::snapshot);
+        Manifest manifest = create(isFull, retries.get(() -> awaitClusterUid(client)), client.bulk()::snapshot);
+        try {
+            client.admin().recordBackup();
+        } catch (GrapeException failure) {
+            // A cluster whose journal is full can be backed up, but records nothing.
+            listener.onWarning(
+                    "backup " + id + " is complete, but the cluster has not recorded it: " + failure.getMessage());
+        }
+        return manifest;
     }
 
     /** @param snapshots pins the state of the cluster */

@@ -2,6 +2,7 @@ package io.grape.backup;
 
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
+import io.grape.model.schema.CollectionDefinition;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ public final class Restore {
     private final Manifest manifest;
     private List<Manifest.Entry> selected;
     private boolean mayOverwrite;
+    private boolean restoresExpiry = true;
     private BackupListener listener = BackupListener.NONE;
 
     private Restore(BackupRepository repository, Manifest manifest) {
@@ -66,7 +68,13 @@ public final class Restore {
         return this;
     }
 
-    /** Sets the receiver of progress reports. */
+    /** Sets whether collections keep their expiry, which deletes the points whose time has passed. Default: true. */
+    public Restore expiry(boolean value) {
+        restoresExpiry = value;
+        return this;
+    }
+
+    /** Sets the receiver of progress reports and warnings. */
     public Restore listener(BackupListener value) {
         listener = value;
         return this;
@@ -78,7 +86,16 @@ public final class Restore {
      * @throws GrapeException with {@code COLLECTION_EXISTS} if a name is in use, or if the cluster or the storage fails
      */
     public BackupInfo run(GrapeClient client) {
-        new Restorer(client, repository, mayOverwrite, listener, Retries.DEFAULT).restore(selected);
+        new Restorer(client, repository, mayOverwrite, listener, Retries.DEFAULT)
+                .restore(
+                        restoresExpiry
+                                ? selected
+                                : selected.stream().map(Restore::withoutExpiry).toList());
         return new Manifest(manifest.id(), manifest.clusterUid(), manifest.isOneInstant(), selected).info();
+    }
+
+    private static Manifest.Entry withoutExpiry(Manifest.Entry entry) {
+        CollectionDefinition definition = entry.definition();
+        return new Manifest.Entry(definition.schema(definition.schema().withoutExpiry()), entry.ranges());
     }
 }

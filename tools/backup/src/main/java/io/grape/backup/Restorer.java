@@ -8,9 +8,11 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PayloadPath;
+import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Filter;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Names;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,6 +119,13 @@ final class Restorer {
     private void restoreExpiry(Manifest.Entry entry, CollectionInfo staged) {
         PayloadPath field = entry.definition().schema().expiryField();
         if (field != null) {
+            Filter isExpired = new Filter.DatetimeRange(field, new Bounds<>(null, null, null, Instant.now()));
+            long expired = retries.get(() -> client.on(staged).count(isExpired)).points();
+            if (expired > 0) {
+                listener.onWarning("expiry will delete " + expired + " of the " + entry.points()
+                        + " restored points of '" + entry.definition().name() + "', whose time in '" + field
+                        + "' has passed; to keep them, restore a backup with --no-expiry");
+            }
             retries.run(() -> client.on(staged).setExpiry(field.toString()));
         }
     }

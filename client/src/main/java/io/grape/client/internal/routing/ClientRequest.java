@@ -38,6 +38,7 @@ import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RebuildCollectionEncoder;
+import io.grape.codecs.sbe.RecordBackupEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.UndropCollectionEncoder;
@@ -204,6 +205,11 @@ public final class ClientRequest {
         encoder.pageBytes(range.pageBytes()).withRows(flag(range.withRows()));
         encoder.pinId(pinId).pinIndex(pinIndex).putOmittedShards(omittedShards, 0, omittedShards.length);
         return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    public ClientRequest recordBackup() {
+        return finishEncoding(
+                new RecordBackupEncoder().wrapAndApplyHeader(buffer, 0, header).limit());
     }
 
     public ClientRequest changePin(long pinId, PinAction action) {

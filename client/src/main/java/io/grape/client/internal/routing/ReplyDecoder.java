@@ -169,6 +169,7 @@ public final class ReplyDecoder {
                 reply.desiredReplicas(),
                 reply.activeFeatureVersion(),
                 reply.supportedFeatureVersion(),
+                reply.lastBackupMs(),
                 problems(reply));
     }
 

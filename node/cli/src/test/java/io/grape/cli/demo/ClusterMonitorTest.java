@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ClusterMonitorTest {
     private static NodeStatus node(int id, int leader, long last, long committed, long applied) {
         return new NodeStatus(
-                id, 1, leader, 4, last, last, committed, applied, 0, 0, 1, true, "force", "data", "1", "", 0, 1, 1,
+                id, 1, leader, 4, last, last, committed, applied, 0, 0, 1, true, "force", "data", "1", "", 0, 1, 1, 0,
                 List.of());
     }
 

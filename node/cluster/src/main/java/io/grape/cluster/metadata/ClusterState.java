@@ -42,14 +42,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * placement, migrations and rebalance run.
  *
  * <pre>
- * Format version 7, little-endian
+ * Format version 8, little-endian
  * offset  size  field         meaning
- *      0     4  version       7
+ *      0     4  version       8
  *      4     2  bootstrapped  1 once the bootstrap entry is applied
  *      6     2  initialGroups data groups at bootstrap, or 0 if a node may be configured with any number
  *      8     8  epoch         shard table epoch
  *     16     4  shardCount    S, a power of two
  *     20     8  clusterUid    0 until it is assigned
+ *     28     8  lastBackupMs  when the last backup succeeded, or 0
  *      +     *  nodes         see NodeRegistry
  *      +     4  groupCount    number of groups
  *      +     *  groups        per group: int groupId, int memberCount, int nodeId per member
@@ -63,7 +64,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Modified only by the apply agent. The router that it updates may be read from any thread.
  */
 public final class ClusterState implements ClusterSummary {
-    private static final int VERSION = 7;
+    private static final int VERSION = 8;
     private static final int INITIAL_GROUPS_OFFSET = 6;
 
     private final ShardRouter router;
@@ -81,6 +82,7 @@ public final class ClusterState implements ClusterSummary {
     private volatile boolean bootstrapped;
     private int initialGroups;
     private volatile long clusterUid;
+    private volatile long lastBackupMs;
     private volatile int commonFeatureVersion = FeatureVersion.UNKNOWN;
     private volatile NodeRegistry registry = NodeRegistry.EMPTY;
     /**
@@ -112,6 +114,15 @@ public final class ClusterState implements ClusterSummary {
     @HotPath
     public long clusterUid() {
         return clusterUid;
+    }
+
+    @Override
+    public long lastBackupMs() {
+        return lastBackupMs;
+    }
+
+    void recordBackup(long timeMs) {
+        lastBackupMs = timeMs;
     }
 
     /** Returns the nodes added, moved or removed since bootstrap. Thread-safe. */
@@ -270,6 +281,7 @@ public final class ClusterState implements ClusterSummary {
     void retainOnly(int soleNodeId) {
         // A recovery can lose points, so later backups must not displace those of the original cluster.
         clusterUid = 0;
+        lastBackupMs = 0;
         registry = registry.without(soleNodeId);
         replicas.onNodeRejoined(soleNodeId);
         updateMetadataMembers(soleNodeId, true);
@@ -475,7 +487,8 @@ public final class ClusterState implements ClusterSummary {
         out.putLong(position, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
         position = putInt(out, position + Long.BYTES, saved.shardCount());
         out.putLong(position, clusterUid, ByteOrder.LITTLE_ENDIAN);
-        position = registry.encode(out, position + Long.BYTES);
+        out.putLong(position + Long.BYTES, lastBackupMs, ByteOrder.LITTLE_ENDIAN);
+        position = registry.encode(out, position + 2 * Long.BYTES);
         position = putInt(out, position, saved.groups().size());
         for (ShardGroup group : saved.groups()) {
             position = putInt(out, position, group.groupId());
@@ -552,7 +565,7 @@ public final class ClusterState implements ClusterSummary {
         in.position(2 * Integer.BYTES);
         long epoch = in.getLong();
         int shardCount = in.getInt();
-        in.position(in.position() + Long.BYTES);
+        in.position(in.position() + 2 * Long.BYTES);
         NodeRegistry.decode(in);
         return readTable(in, epoch, shardCount);
     }
@@ -572,6 +585,7 @@ public final class ClusterState implements ClusterSummary {
         checkInitialTable(shardCount, savedInitialGroups);
         initialGroups = savedInitialGroups;
         clusterUid = in.getLong();
+        lastBackupMs = in.getLong();
         NodeRegistry savedRegistry = NodeRegistry.decode(in);
         install(readTable(in, epoch, shardCount));
         int rebalanceLength = in.getInt();
@@ -617,6 +631,7 @@ public final class ClusterState implements ClusterSummary {
         return ((table.hashCode() * 31L + migrationsHash) * 31 + rebalanceHash) * 31
                 + (bootstrapped ? 1 : 0)
                 + clusterUid
+                + lastBackupMs
                 + registry.stateHash() * 0x9E37_79B9L
                 + replicas.hash() * 0x85EB_CA6BL;
     }

@@ -2,6 +2,7 @@ package io.grape.cluster.metadata;
 
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.RecordBackupDecoder;
 import io.grape.codecs.sbe.RemoveDroppedDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.catalog.Catalog;
@@ -21,6 +22,7 @@ import org.agrona.DirectBuffer;
 /** The state machine of the metadata group: the catalog and the {@link ClusterState}. The getters are thread-safe. */
 public final class MetadataStateMachine extends StateMachine {
     private final ClusterState cluster;
+    private final Replies replies;
     private final WriteHandlers<MetadataStateMachine> handlers = new WriteHandlers<>(
             this, routing -> !routing.isSharded(), Map.of(Operation.CHANGE_NODE, ChangeNodeHandler::new));
     private volatile Catalog<CollectionDescriptor> catalog = Catalog.empty();
@@ -33,6 +35,7 @@ public final class MetadataStateMachine extends StateMachine {
     public MetadataStateMachine(ClusterState cluster, Replies replies, StateLimits limits) {
         super(ReplicaStores.none(), replies, limits);
         this.cluster = cluster;
+        this.replies = replies;
     }
 
     /** Returns the nodes, the shard table and the placement. */
@@ -68,6 +71,12 @@ public final class MetadataStateMachine extends StateMachine {
         if (templateId == RemoveDroppedDecoder.TEMPLATE_ID) {
             removeDropped(
                     new RemoveDroppedDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder()), index);
+            return true;
+        }
+        if (templateId == RecordBackupDecoder.TEMPLATE_ID) {
+            var backup = new RecordBackupDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder());
+            cluster.recordBackup(backup.timeMs());
+            replies.written(backup.sessionId(), backup.correlationId(), index, 1, false);
             return true;
         }
         return cluster.apply(templateId, index, payload, offset, length);

@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.ApiException;
 import io.grape.shards.health.ShardView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,8 @@ public final class AdminService {
                 status.groups().stream()
                         .map(group -> ClusterState.Group.of(status, group))
                         .toList(),
-                status.atomicity());
+                status.atomicity(),
+                status.lastBackup().map(Instant::toString).orElse(""));
     }
 
     /** Returns the members of {@link #cluster}. */

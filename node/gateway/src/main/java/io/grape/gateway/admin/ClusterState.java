@@ -17,6 +17,7 @@ import java.util.List;
  * @param members nodes in ascending id order
  * @param groups groups in ascending id order, starting with the metadata group
  * @param atomicity explains which writes are atomic with these groups
+ * @param lastBackup when the last backup succeeded, in the format of RFC 3339, or empty
  */
 public record ClusterState(
         int nodeId,
@@ -27,7 +28,8 @@ public record ClusterState(
         long points,
         List<Member> members,
         List<Group> groups,
-        String atomicity) {
+        String atomicity,
+        String lastBackup) {
     /**
      * A node of the cluster.
      *

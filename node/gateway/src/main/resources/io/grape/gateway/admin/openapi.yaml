@@ -226,7 +226,7 @@ paths:
   /grape/v1/caller:
     get:
       operationId: getCaller
-      summary: The role of the request's API key; `admin` on a node without keys
+      summary: The role of the request's API key and whether it is scoped; `admin` on a node without keys
       x-role: read
       responses:
         '200':
@@ -235,7 +235,7 @@ paths:
             application/json:
               schema:
                 allOf: [{$ref: '#/components/schemas/Success'}]
-                properties: {result: {type: object, properties: {role: {type: string, enum: [read, write, admin]}}}}
+                properties: {result: {type: object, properties: {role: {type: string, enum: [read, write, admin]}, scoped: {type: boolean}}}}
         default: {$ref: '#/components/responses/Failure'}
   /grape/v1/sample:
     get:
@@ -290,6 +290,7 @@ components:
         members: {type: array, items: {$ref: '#/components/schemas/Member'}}
         groups: {type: array, items: {$ref: '#/components/schemas/Group'}}
         atomicity: {type: string, description: Explains which writes are atomic with these groups}
+        last_backup: {type: string, description: When the last backup succeeded (RFC 3339); empty if none has}
     Member:
       type: object
       properties:
@@ -388,6 +389,8 @@ components:
         vectors: {type: array, items: {$ref: '#/components/schemas/Vector'}}
         indexes: {type: array, items: {$ref: '#/components/schemas/Index'}}
         automatic_indexes: {type: array, items: {type: string}, description: Paths of the fields with an automatic payload index}
+        expiry_field: {type: string, description: Empty if points do not expire}
+        strict_mode: {type: object, description: The strict_mode_config; it has limits only while it is enabled}
     DroppedCollection:
       type: object
       properties:

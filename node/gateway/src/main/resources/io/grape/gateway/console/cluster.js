@@ -1,6 +1,6 @@
 // The cluster page: health, free disk and memory, traffic, nodes and Raft groups.
 import { fetchText, get } from './api.js';
-import { bytes, count, groupName, nodeName } from './format.js';
+import { bytes, count, groupName, nodeName, time } from './format.js';
 import { gauge } from './metrics.js';
 import { trafficCharts } from './traffic.js';
 import { badge, card, h, heading, live, loading, muted, patch, stats, table } from './ui.js';
@@ -16,6 +16,7 @@ function summary(cluster) {
     'Metadata leader': nodeName(cluster.leader_node_id),
     Points: count(cluster.points),
     Shards: count(cluster.shards),
+    'Last backup': cluster.last_backup ? time(cluster.last_backup) : 'None',
   });
 }
 

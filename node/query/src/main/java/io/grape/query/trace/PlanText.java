@@ -56,6 +56,11 @@ public final class PlanText {
                 "Update" + describe(filters) + ": candidates=" + candidates + " indexes=" + indexes, MAX_STAGE_CHARS);
     }
 
+    /** Lists the first fields of some filters, after a space. Returns the empty string if they have no conditions. */
+    public static String ofFilters(List<Filter> filters) {
+        return printable(describe(filters), MAX_STAGE_CHARS);
+    }
+
     /** Shortens a name that a client chose, and makes it safe for a log line. */
     public static String name(String name) {
         return printable(name, MAX_NAME_CHARS);

@@ -27,12 +27,14 @@ final class InlineHandlers {
     static HandlerRegistry<InlineHandler> create(
             InlineHandler toPipeline,
             InlineHandler pins,
+            InlineHandler backups,
             RequestDispatcher.AdminHandlers controllers,
             ShardRouter router,
             ReplyPublisher replies) {
         return HandlerRegistry.<InlineHandler>builder(Operation.Kind.INLINE)
                 .add(Operation.READ_CHANGES, toPipeline)
                 .add(Operation.CHANGE_PIN, pins)
+                .add(Operation.RECORD_BACKUP, backups)
                 .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), router, replies))
                 .add(Operation.REBALANCE, rebalance(controllers.rebalance(), replies))
                 .add(

@@ -30,6 +30,7 @@ import io.grape.server.security.CollectionAuthorizer;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
+import io.grape.store.admission.CandidateScan;
 import io.grape.store.admission.WriteAdmission;
 import io.grape.store.admission.WriteLimits;
 import io.grape.store.capacity.ClientPressure;
@@ -113,10 +114,11 @@ final class RequestDispatcher {
         this.writes = new WriteAdmission(groups, limits, replies::principal, (_, group) -> checkAccess(group));
         var scans = new ScanQueue(
                 context.admission(), new ScanHost(context.pressure()), replies, limits.heapBytes() / SCAN_HEAP_DIVISOR);
-        this.admission = new AdmissionQueue(context.admission(), writes::checkOperations, scans, replies);
+        this.admission = new AdmissionQueue(context.admission(), this::checkUpdate, scans, replies);
         this.inlineHandlers = InlineHandlers.create(
                 (_, group) -> offerRead(group, ReadConsistency.LOCAL, 0),
                 new PinHandler(this::offerProposal, () -> requestNs),
+                new RecordBackupHandler(this::offerProposal, context.wallClock()),
                 adminHandlers,
                 groups.router(),
                 replies);
@@ -253,6 +255,17 @@ final class RequestDispatcher {
         } else {
             submitAudited(sessionId, action);
         }
+    }
+
+    /** Runs on the admission thread, which is the first to decode the operations and can therefore audit them. */
+    private @Nullable CandidateScan checkUpdate(RequestView update, HostedGroup group) {
+        return writes.checkOperations(update, group, operations -> {
+            AdminAction deletion =
+                    AdminAction.ofDeletes(update, operations, group.state().catalog());
+            if (deletion != null) {
+                sessions.audit(update.sessionId()).submit(deletion, () -> true);
+            }
+        });
     }
 
     private void submitAudited(long sessionId, AdminAction action) {

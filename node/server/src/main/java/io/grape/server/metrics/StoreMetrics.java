@@ -1,5 +1,6 @@
 package io.grape.server.metrics;
 
+import io.grape.cluster.metadata.MetadataStateMachine;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.capacity.NodeBudget;
 import io.grape.store.catalog.Collection;
@@ -39,6 +40,10 @@ public final class StoreMetrics {
                 "grape_disk_free_bytes",
                 "Free space on the data volume. Upserts are rejected before it falls to journal.min-free-mib.",
                 budget.disk()::freeBytes);
+        registrar.longGauge(
+                "grape_last_backup_timestamp_seconds",
+                "When the cluster's last backup succeeded, or 0 if none has.",
+                this::lastBackupSeconds);
         sumGauge(
                 registrar,
                 "grape_unindexed_points",
@@ -71,6 +76,15 @@ public final class StoreMetrics {
                 "grape_store_segments",
                 "Vector store segment files.",
                 mapped -> mapped.points().stats().segments());
+    }
+
+    private long lastBackupSeconds() {
+        return groups.get().stream()
+                .mapToLong(group -> group.state() instanceof MetadataStateMachine metadata
+                        ? metadata.cluster().lastBackupMs() / 1000
+                        : 0)
+                .max()
+                .orElse(0);
     }
 
     private ReplicaTotal<StateMachine> total(ToLongFunction<DataStateMachine> counter) {

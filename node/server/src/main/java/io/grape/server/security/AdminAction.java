@@ -21,13 +21,22 @@ import io.grape.codecs.sbe.RebuildCollectionDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UndropCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
+import io.grape.model.filter.Filter;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
 import io.grape.platform.HotPath;
+import io.grape.query.trace.PlanText;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.CollectionDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An administrative request, as the audit log describes it. It includes no schemas, metadata or points.
+ * An administrative request or a delete by filter, as the audit log describes it. It includes no schemas, metadata or points.
  *
  * @param correlationId matches the reply
  * @param operation the request type
@@ -41,6 +50,7 @@ public record AdminAction(long correlationId, Operation operation, String target
                 || operation == Operation.EXPORT_ROWS
                 || operation == Operation.EXPORT_PINNED_ROWS
                 || operation == Operation.CHANGE_PIN
+                || operation == Operation.RECORD_BACKUP
                 || operation == Operation.IMPORT_ROWS;
     }
 
@@ -108,9 +118,44 @@ public record AdminAction(long correlationId, Operation operation, String target
         return target == null ? null : new AdminAction(request.correlationId(), request.operation(), target);
     }
 
+    /** Describes the operations that delete by a filter or a whole shard key, without values. Returns null if there are none. */
+    public static @Nullable AdminAction ofDeletes(RequestView request, List<Update> operations, Catalog<?> catalog) {
+        Map<String, List<Filter>> filtersByPart = new TreeMap<>();
+        for (Update operation : operations) {
+            Update update = Updates.unwrapped(operation);
+            Filter filter = update instanceof Update.KeyChange ? Filter.all() : Updates.filter(update);
+            String part = deletedPart(update);
+            if (filter != null && part != null) {
+                filtersByPart.computeIfAbsent(part, _ -> new ArrayList<>()).add(filter);
+            }
+        }
+        if (filtersByPart.isEmpty()) {
+            return null;
+        }
+        StringJoiner target = new StringJoiner("; ", collection(request, catalog) + ": ", "");
+        filtersByPart.forEach((part, filters) -> target.add(part + PlanText.ofFilters(filters)));
+        return new AdminAction(request.correlationId(), Operation.UPDATE, target.toString());
+    }
+
+    private static @Nullable String deletedPart(Update update) {
+        return switch (update) {
+            case Update.Delete _ -> "points";
+            case Update.DeletePayload _, Update.ClearPayload _ -> "payloads";
+            case Update.DeleteVectors _ -> "vectors";
+            case Update.KeyChange.DELETE, Update.KeyChange.SHRINK -> "shard key";
+            default -> null;
+        };
+    }
+
+    /** Returns the name of the action in the log. */
+    public String name() {
+        return operation == Operation.UPDATE ? "DELETE_BY_FILTER" : operation.name();
+    }
+
     /** Returns whether this is a further poll or batch of an action on the data groups. */
     public boolean continues(@Nullable AdminAction previous) {
         return previous != null
+                && operation != Operation.UPDATE
                 && operation.routing() != Operation.Routing.METADATA
                 && operation == previous.operation
                 && target.equals(previous.target);

@@ -45,7 +45,7 @@ public final class AuditLog {
     /** Records that an action was submitted, and may take effect even if its caller disconnects. */
     public void submitted(Principal caller, AdminAction action) {
         // Not abbreviated, or padding could hide a change of aliases. Validation has limited the length.
-        write(caller, action.operation().name(), ApiKey.redact(action.target()), "SUBMITTED");
+        write(caller, action.name(), ApiKey.redact(action.target()), "SUBMITTED");
     }
 
     /**

@@ -71,7 +71,7 @@ public final class SessionAudit {
     private synchronized void finish(AdminAction action, ErrorCode code) {
         pending = without(action.correlationId()).toList();
         if (ErrorMessages.retryAfterMs(code) == ErrorMessages.NO_RETRY) {
-            log.record(caller, action.operation().name(), action.target(), code);
+            log.record(caller, action.name(), action.target(), code);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.grape.server.session;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.Principal;
 import io.grape.codecs.sbe.BooleanType;
@@ -451,9 +452,13 @@ public final class SessionManager implements AutoCloseable {
         return session.egress().offer(buffer, 0, length) == SendOutcome.SENT;
     }
 
-    /** Returns the audit state of an open session. */
+    /** Returns the audit state of a session, or throws if it has closed, so that no action goes unrecorded. Thread-safe. */
     public SessionAudit audit(long sessionId) {
-        return Objects.requireNonNull(registry.find(sessionId)).audit();
+        Session session = registry.find(sessionId);
+        if (session == null) {
+            throw new GrapeException(ErrorCode.SESSION_UNKNOWN, "the session closed before its request was accepted");
+        }
+        return session.audit();
     }
 
     /** Returns the request metrics. */

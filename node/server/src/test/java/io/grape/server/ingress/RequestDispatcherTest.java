@@ -214,7 +214,12 @@ class RequestDispatcherTest {
                         pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));
         assertThatNoException()
                 .isThrownBy(() -> InlineHandlers.create(
-                        (_, _) -> ErrorCode.OK, (_, _) -> ErrorCode.OK, NO_ADMIN, router, replies));
+                        (_, _) -> ErrorCode.OK,
+                        (_, _) -> ErrorCode.OK,
+                        (_, _) -> ErrorCode.OK,
+                        NO_ADMIN,
+                        router,
+                        replies));
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.grape.store.ownership.OwnedShards;
 import io.grape.store.request.Rejections;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -89,10 +90,12 @@ public final class WriteAdmission {
      * Continues the list for an {@code Update} that has passed {@link #check}. The admission thread calls this, because
      * decoding on the ingress thread would delay replication for all groups.
      *
+     * @param onAccepted receives the operations once they have passed
      * @return the scan to run before the update is proposed, or null if it selects no points by a condition
      * @throws GrapeException if the update must be rejected
      */
-    public @Nullable CandidateScan checkOperations(RequestView request, HostedGroup group) {
+    public @Nullable CandidateScan checkOperations(
+            RequestView request, HostedGroup group, Consumer<List<Update>> onAccepted) {
         Collection collection = group.data().catalog().live(request.collectionId());
         if (collection == null) {
             throw new GrapeException(ErrorCode.UNKNOWN_COLLECTION, Catalog.describeUnknown(request.collectionId()));
@@ -105,6 +108,7 @@ public final class WriteAdmission {
         UpdateChecks.checkSchema(request, operations, collection);
         DamageCheck.check(operations, collection, group.data());
         strict.checkUpdate(request, group, operations);
+        onAccepted.accept(operations);
         boolean needsScan = operations.stream()
                 .map(operation -> Updates.filter(Updates.unwrapped(operation)))
                 .anyMatch(filter -> filter != null && !filter.isAll());

@@ -7,4 +7,7 @@ public interface ClusterSummary {
 
     /** Returns the number of voters assigned to a data group, or 0 if none are recorded. */
     int desiredReplicas(int groupId);
+
+    /** Returns when the last backup succeeded, in milliseconds since the epoch, or 0. */
+    long lastBackupMs();
 }

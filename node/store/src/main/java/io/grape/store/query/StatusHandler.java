@@ -69,6 +69,7 @@ final class StatusHandler implements ReadHandler {
                 .activeFeatureVersion(group.state().featureVersion())
                 .supportedFeatureVersion(identity.featureVersion())
                 .clusterUid(context.cluster().clusterUid())
+                .lastBackupMs(context.cluster().lastBackupMs())
                 .syncPolicy(identity.syncPolicy())
                 .dataDirectory(isScoped ? "" : identity.dataDirectory())
                 .version(identity.version())

@@ -25,7 +25,7 @@ public record TestAdmission(long maxInFlightBytes) {
     /** Runs the checks of the admission thread. */
     public CandidateScan checkOperations(RequestView request, StateMachine state) {
         HostedGroup group = leader(1, state);
-        return admission(group).checkOperations(request, group);
+        return admission(group).checkOperations(request, group, _ -> {});
     }
 
     private WriteAdmission admission(HostedGroup group) {

@@ -260,6 +260,11 @@ class HiddenShardReadsTest {
         }
 
         @Override
+        public long lastBackupMs() {
+            return 0;
+        }
+
+        @Override
         public long clusterUid() {
             return 1;
         }
