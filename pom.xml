@@ -160,7 +160,8 @@
                 <exclusions>
                     <!-- Sends usage statistics to a third party if it is on the class path. -->
                     <exclusion><groupId>net.openhft</groupId><artifactId>chronicle-analytics</artifactId></exclusion>
-                    <!-- Used only for thread affinity on Windows. -->
+                    <!-- Used only for Chronicle's thread affinity and files. This version has no library for Apple silicon. -->
+                    <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></exclusion>
                     <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna-platform</artifactId></exclusion>
                 </exclusions>
             </dependency>

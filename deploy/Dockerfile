@@ -1,19 +1,19 @@
-# Builds a node image from the distribution archive. From the repository root:
+# Builds a node image from a source checkout. From the repository root:
 #
-#   ./mvnw package -DskipTests -pl node/cli -am
 #   docker build -f deploy/Dockerfile -t grape .
 #
 # The test suite runs the archive, but does not build this image.
-FROM eclipse-temurin:25-jdk AS unpack
-COPY node/cli/target/grape-*.tar.gz /tmp/grape.tar.gz
-RUN mkdir /opt/grape && tar -xzf /tmp/grape.tar.gz -C /opt/grape --strip-components=1 --no-same-owner
+FROM eclipse-temurin:25-jdk AS build
+WORKDIR /src
+COPY . .
+RUN ./mvnw -B -ntp -q package -Dmaven.test.skip=true -pl node/cli -am
+RUN mkdir /opt/grape && tar -xzf "$(bin/bundle-runtime)" -C /opt/grape --strip-components=1
 
-# Chronicle Map uses the jdk.compiler module, so a JRE is not enough.
-FROM eclipse-temurin:25-jdk
+FROM debian:12-slim
 # For health checks over HTTPS.
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 RUN useradd --system --create-home --uid 10001 grape && mkdir -p /var/lib/grape && chown grape /var/lib/grape
-COPY --from=unpack /opt/grape /opt/grape
+COPY --from=build /opt/grape /opt/grape
 # Otherwise every new container would create the class cache.
 RUN /opt/grape/bin/grape aot-cache
 USER 10001

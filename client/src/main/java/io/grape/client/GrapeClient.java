@@ -15,6 +15,7 @@ import io.grape.client.internal.session.ClientCore;
 import io.grape.client.internal.session.Credential;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.JvmFlags;
 import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
@@ -92,7 +93,8 @@ public final class GrapeClient implements AutoCloseable {
      * @param config seed nodes and client settings
      * @return a connected client, which the caller must close
      * @throws GrapeException with {@code TIMED_OUT} if no node responds within the connect timeout, or with
-     *     {@code AUTHENTICATION_FAILED} or {@code UNSUPPORTED_VERSION} if a node rejects the session
+     *     {@code AUTHENTICATION_FAILED} or {@code UNSUPPORTED_VERSION} if a node rejects the session, or with
+     *     {@code INVALID_CONFIGURATION} if the JVM lacks the required flag
      */
     public static GrapeClient connect(ClientConfig config) {
         return open(config, false);
@@ -110,6 +112,7 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     private static GrapeClient open(ClientConfig config, boolean isShared) {
+        JvmFlags.requireBufferAccess();
         SecureRandom random = new SecureRandom();
         long clientId = config.clientId() != 0 ? config.clientId() : randomClientId(random);
         ClientCore core = Connector.open(config, clientId, random, isShared);

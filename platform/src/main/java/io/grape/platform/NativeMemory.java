@@ -34,11 +34,13 @@ public final class NativeMemory {
     }
 
     static final boolean IS_LINUX = System.getProperty("os.name", "").startsWith("Linux");
+    private static final boolean IS_MACOS = System.getProperty("os.name", "").startsWith("Mac");
 
     private static final MethodHandle CALLOC = link("calloc", FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG));
     private static final MethodHandle FREE = link("free", FunctionDescriptor.ofVoid(JAVA_LONG));
-    private static final @Nullable MethodHandle MADVISE =
-            IS_LINUX ? link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT)) : null;
+    private static final @Nullable MethodHandle MADVISE = IS_LINUX || IS_MACOS
+            ? link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT))
+            : null;
     static final long PAGE_BYTES = MADVISE == null ? 1 : pageBytes();
 
     /** The JVM generates a class for a method handle after 127 calls, which must not happen on a hot path. */
@@ -111,8 +113,12 @@ public final class NativeMemory {
         }
     }
 
-    /** Gives advice for the pages that overlap a mapped range, and returns whether it was accepted. Linux only. */
+    /** Gives advice for the pages that overlap a mapped range, and returns whether it was accepted. */
     public static boolean advise(long address, long bytes, Advice advice) {
+        // Only these two have the same number and meaning on macOS.
+        if (!IS_LINUX && advice != Advice.RANDOM && advice != Advice.WILL_NEED) {
+            return false;
+        }
         long start = address & -PAGE_BYTES;
         try {
             return MADVISE != null && (int) MADVISE.invokeExact(start, address + bytes - start, advice.code) == 0;

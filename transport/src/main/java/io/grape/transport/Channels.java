@@ -25,8 +25,8 @@ public final class Channels {
     /** Aeron's default MTU, which fits in an Ethernet frame together with the IP and UDP headers. */
     static final int DEFAULT_MTU_LENGTH = 1408;
 
-    /** MTU for loopback, which supports up to 64 KiB. Larger datagrams need fewer system calls. */
-    public static final int LOOPBACK_MTU_LENGTH = 32 * 1024;
+    /** MTU for loopback. Larger datagrams need fewer system calls. Linux allows 64 KiB, and macOS 9 KiB by default. */
+    public static final int LOOPBACK_MTU_LENGTH = "Linux".equals(System.getProperty("os.name")) ? 32 * 1024 : 8 * 1024;
 
     private static final int MIN_MTUS_PER_TERM = 8;
 

@@ -1,6 +1,7 @@
 package io.grape.client.bulk;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.JvmFlags;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
@@ -58,8 +59,8 @@ public final class PointBatch {
     private long[] idsLow = new long[INITIAL_POINTS];
     private int[] payloadOffsets = new int[INITIAL_POINTS];
     private long[] expectedVersions = new long[INITIAL_POINTS];
-    private final UnsafeBuffer vectors = new UnsafeBuffer(new byte[0]);
-    private final UnsafeBuffer payloads = new UnsafeBuffer(new byte[0]);
+    private final UnsafeBuffer vectors = emptyBuffer();
+    private final UnsafeBuffer payloads = emptyBuffer();
     private int payloadBytes;
 
     /**
@@ -339,5 +340,11 @@ public final class PointBatch {
                     "the batch needs " + bytes + " bytes of memory, but the maximum is " + MAX_BYTES
                             + "; use smaller batches");
         }
+    }
+
+    /** An application may fill a batch before it connects. */
+    private static UnsafeBuffer emptyBuffer() {
+        JvmFlags.requireBufferAccess();
+        return new UnsafeBuffer(new byte[0]);
     }
 }

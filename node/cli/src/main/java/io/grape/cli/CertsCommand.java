@@ -8,12 +8,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code grape certs}: issues TLS certificates from a development CA. */
+/** {@code grape certs}: issues TLS certificates from a private CA. */
 @Command(
         name = "certs",
         mixinStandardHelpOptions = true,
         description = {
-            "Creates a development CA and a node certificate for TLS.",
+            "Creates a private CA and a node certificate for TLS.",
             "Reuses the CA if the directory has one, and replaces a certificate of the same name. Prints the tls section of the node's configuration."
         },
         footerHeading = "%nExamples:%n",

@@ -22,17 +22,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** {@code grape cluster}: manages a local multi-process cluster for development and evaluation. */
+/** {@code grape cluster}: sets up a cluster, or manages a local multi-process one for development and evaluation. */
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        description = "Manages a local development cluster.",
+        description = "Sets up a secure cluster, or manages a local development cluster.",
+        subcommands = ClusterInitCommand.class,
         footerHeading = "%nExamples:%n",
         footer = {
+            "  grape cluster init cluster --hosts db1,db2,db3",
             "  grape cluster start --nodes 3",
             "  grape cluster status",
             "  grape cluster stop",
-            "Nodes listen on the loopback interface. Data is kept across restarts."
+            "Local nodes listen on the loopback interface. Data is kept across restarts."
         })
 final class ClusterCommand extends BaseCommand implements Runnable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
@@ -54,7 +56,7 @@ final class ClusterCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Missing subcommand: start, stop or status");
+        throw new ParameterException(spec.commandLine(), "Missing subcommand: init, start, stop or status");
     }
 
     @Command(

@@ -2,6 +2,7 @@ package io.grape.cli;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.RuntimeCheck;
 import io.grape.node.WipedFounderCheck;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
@@ -13,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ServiceLoader;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -71,7 +71,6 @@ import picocli.CommandLine.Spec;
             "78:Invalid configuration or incompatible data directory"
         })
 public final class GrapeCli implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(GrapeCli.class);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -81,6 +80,11 @@ public final class GrapeCli implements Runnable {
     public static void main(String... args) {
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+        try {
+            RuntimeCheck.run();
+        } catch (GrapeException ex) {
+            System.exit(reportError(ex, err));
+        }
         System.exit(run(out, err, args));
     }
 
@@ -162,7 +166,7 @@ public final class GrapeCli implements Runnable {
             case GrapeException rejection -> {
                 err.println("grape: " + rejection.code() + ": " + rejection.getMessage());
                 if (rejection.code() == ErrorCode.INTERNAL && rejection.getCause() != null) {
-                    LOG.error("Command failed", rejection);
+                    logFailure(rejection);
                 }
                 yield ExitCode.of(rejection.code());
             }
@@ -173,10 +177,15 @@ public final class GrapeCli implements Runnable {
             default -> {
                 err.println("grape: " + ErrorCode.INTERNAL
                         + ": unexpected error; please report this bug and include the stack trace below");
-                LOG.error("Command failed", failure);
+                logFailure(failure);
                 yield ExitCode.INTERNAL_ERROR;
             }
         };
+    }
+
+    /** The logger is not a constant, because it needs modules that {@link RuntimeCheck} must check first. */
+    private static void logFailure(Exception failure) {
+        LoggerFactory.getLogger(GrapeCli.class).error("Command failed", failure);
     }
 
     /** Describes an I/O error, adding the reason for exceptions whose message is only a file name. */

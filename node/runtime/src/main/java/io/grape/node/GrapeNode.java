@@ -70,6 +70,7 @@ public final class GrapeNode implements AutoCloseable {
      * @param environment the network faults, file system and clock to use
      */
     public static GrapeNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
+        RuntimeCheck.run();
         try {
             return startOrRejoin(config, bootstrapPolicy, environment);
         } catch (GrapeException ex) {

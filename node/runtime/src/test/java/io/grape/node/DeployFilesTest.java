@@ -75,10 +75,10 @@ class DeployFilesTest {
     }
 
     @Test
-    void imageUsesDistributionArchive() throws IOException {
+    void imageBuildsTheArchiveFromSource() throws IOException {
         String dockerfile = Files.readString(DEPLOY.resolve("Dockerfile"));
-        assertThat(dockerfile).contains("COPY node/cli/target/grape-*.tar.gz", "ENTRYPOINT [\"/opt/grape/bin/grape\"]");
-        assertThat(DEPLOY.resolveSibling(".dockerignore")).content().contains("!node/cli/target/grape-*.tar.gz");
+        assertThat(dockerfile).contains("RUN ./mvnw", "bin/bundle-runtime", "ENTRYPOINT [\"/opt/grape/bin/grape\"]");
+        assertThat(DEPLOY.resolveSibling(".dockerignore")).content().contains("!**/src/main", "\n**/target");
         assertThat(DEPLOY.resolve("kubernetes/grape.yaml")).content().contains("/opt/grape/bin/grape serve");
     }
 

@@ -67,6 +67,9 @@ public final class PlatformFiles implements FileOps {
     }
 
     private static final class PlatformFile implements JournalFile {
+        /** On macOS only {@code F_FULLFSYNC} does, which {@link FileChannel#force} uses. */
+        private static final boolean MSYNC_FLUSHES_DRIVE = "Linux".equals(System.getProperty("os.name"));
+
         private static final int READ_BUFFER_BYTES = 1 << 18;
         private static final VarHandle WORD =
                 MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -146,6 +149,9 @@ public final class PlatformFiles implements FileOps {
                 ((MappedByteBuffer) mapping).force(offset, lengthBytes);
             } catch (UncheckedIOException e) {
                 throw e.getCause();
+            }
+            if (!MSYNC_FLUSHES_DRIVE) {
+                sync();
             }
         }
 

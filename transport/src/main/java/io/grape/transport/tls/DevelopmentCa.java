@@ -35,7 +35,7 @@ import java.util.Objects;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Issues certificates for development and tests, with P-256 keys.
+ * Issues certificates from the private CA of one cluster, with P-256 keys.
  *
  * <p>The JDK signs and parses certificates but has no public API to encode one, so this class writes the few DER
  * structures of RFC 5280, section 4.1. Not safe for concurrent use of one directory.
@@ -99,7 +99,7 @@ public final class DevelopmentCa {
             KeyMaterial authority = KeyMaterial.read(new TlsFiles(ca, ca, caKey));
             X509Certificate root = authority.chain().getFirst();
             if (!root.getPublicKey().getAlgorithm().equals("EC")) {
-                throw new CertificateException(ca + " is not a development CA; use an empty directory");
+                throw new CertificateException(ca + " was not created by Grape; use an empty directory");
             }
             KeyPair keys = newKeys();
             byte[] extensions = der(
@@ -121,7 +121,7 @@ public final class DevelopmentCa {
 
     private static void createAuthority(Path directory) throws IOException, GeneralSecurityException {
         KeyPair keys = newKeys();
-        var name = new X500Principal("CN=Grape development CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+        var name = new X500Principal("CN=Grape cluster CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         byte[] extensions = der(
                 SEQUENCE,
                 extension(SUBJECT_KEY_ID, der(OCTET_STRING, keyId(keys.getPublic()))),

@@ -1,0 +1,254 @@
+package io.grape.cli;
+
+import io.grape.codecs.Principal;
+import io.grape.codecs.Role;
+import io.grape.node.config.ConfigPrinter;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.server.security.ApiKey;
+import io.grape.server.security.KeyFile;
+import io.grape.transport.tls.DevelopmentCa;
+import io.grape.transport.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.IoUtil;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code grape cluster init}: writes the files that each machine of a new cluster needs. */
+@Command(
+        name = "init",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Writes the files for a new cluster with TLS and API keys.",
+            "DIR/HOST holds a node's configuration, certificate, key file and systemd unit. "
+                    + "DIR itself holds the CA and an admin key, which no node needs."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape cluster init cluster --hosts db1,db2,db3",
+            "  grape cluster init trial --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --data data"
+        })
+final class ClusterInitCommand extends BaseCommand implements Callable<Integer> {
+    /** The last label is not a number, which excludes mistyped IP addresses. */
+    private static final Pattern HOST_NAME = Pattern.compile(
+            "(?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)*(?!\\d+$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+
+    private static final String CONFIGURATION = """
+            # Relative paths start at the directory of this file.
+            node:
+              id: %s
+            cluster:
+              members:
+            %s
+            data:
+              directory: %s
+            %shttp:
+              host: "%s"
+              port: %s
+              grpc-port: %s
+            tls:
+              certificate: node.pem
+              key: node.key
+              ca: ca.pem
+            security:
+              keys-file: keys.yaml
+            """;
+
+    private static final String UNIT = """
+            [Unit]
+            Description=Grape vector database
+            Wants=network-online.target
+            After=network-online.target
+
+            [Service]
+            User=grape
+            ExecStart=/opt/grape/bin/grape serve --config /etc/grape/grape.yaml
+            StateDirectory=grape
+            StateDirectoryMode=0700
+            CacheDirectory=grape
+            Environment=GRAPE_AOT_CACHE=/var/cache/grape
+            # A node exits after a fatal error, and some repairs need a restart.
+            Restart=on-failure
+            RestartSec=5
+            # The JVM's exit status after SIGTERM.
+            SuccessExitStatus=143
+            LimitNOFILE=524288
+            UMask=0077
+            NoNewPrivileges=true
+            ProtectSystem=full
+
+            [Install]
+            WantedBy=multi-user.target
+            """;
+
+    @Parameters(paramLabel = "DIR", description = "Directory to write; must be new or empty")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--hosts",
+            required = true,
+            split = ",",
+            paramLabel = "HOST",
+            description = "Comma-separated DNS names or IP addresses, one per node")
+    private List<String> hostArguments = List.of();
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Data directory, absolute or relative to a node's directory. Default: ${DEFAULT-VALUE}")
+    private String dataDirectory = "/var/lib/grape";
+
+    @Option(names = "--port", paramLabel = "PORT", description = "UDP port. Default: ${DEFAULT-VALUE}")
+    private int port = NodeConfig.DEFAULT_PORT;
+
+    @Option(names = "--http-port", paramLabel = "PORT", description = "TCP port for REST. Default: ${DEFAULT-VALUE}")
+    private int httpPort = 6333;
+
+    @Option(names = "--grpc-port", paramLabel = "PORT", description = "TCP port for gRPC. Default: ${DEFAULT-VALUE}")
+    private int grpcPort = 6334;
+
+    /** A DNS name in lower case, or an IP address in canonical form. */
+    private record Host(String name, boolean isAddress) {
+        static Host parse(String argument) {
+            String name = argument.strip().toLowerCase(Locale.ROOT);
+            if (HOST_NAME.matcher(name).matches()) {
+                return new Host(name, false);
+            }
+            try {
+                InetAddress address = InetAddress.ofLiteral(name);
+                // Java also accepts abbreviations, such as 10.1 for 10.0.0.1.
+                boolean isComplete = name.contains(":") || name.equals(address.getHostAddress());
+                if (isComplete && !address.isAnyLocalAddress() && !address.isMulticastAddress()) {
+                    return new Host(address.getHostAddress(), true);
+                }
+            } catch (IllegalArgumentException _) {
+                // Reported below.
+            }
+            throw new ArgumentException("--hosts: '" + argument
+                    + "' is not the DNS name or IP address of a machine; set ports with --port and --http-port");
+        }
+
+        String withPort(int port) {
+            return (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
+        }
+
+        boolean isLoopback() {
+            try {
+                return InetAddress.getByName(name).isLoopbackAddress();
+            } catch (UnknownHostException _) {
+                return false;
+            }
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<Host> hosts = hostArguments.stream().map(Host::parse).toList();
+        validate(hosts);
+        Files.createDirectories(directory);
+        try {
+            write(hosts);
+        } catch (IOException | RuntimeException ex) {
+            try (Stream<Path> written = Files.list(directory)) {
+                written.forEach(file -> IoUtil.delete(file.toFile(), true));
+            }
+            throw ex;
+        }
+        out().printf(
+                        """
+                Wrote a directory per node in %1$s. Keep ca.key and admin.key off the nodes.
+                Install Grape in /opt/grape on each host, copy %1$s/HOST to its /etc/grape, and run there as root:
+                  useradd --system --user-group grape
+                  install -m 644 /etc/grape/grape.service /etc/systemd/system
+                  chown -R grape: /etc/grape
+                  systemctl enable --now grape
+                When all nodes have started, REST is at https://%2$s. Check the cluster:
+                  grape status -e %3$s --tls-ca %1$s/ca.pem --api-key-file %1$s/admin.key
+                """,
+                        directory,
+                        hosts.getFirst().withPort(httpPort),
+                        hosts.getFirst().withPort(port))
+                .flush();
+        return ExitCode.OK;
+    }
+
+    private void validate(List<Host> hosts) throws IOException {
+        if (hosts.isEmpty() || Set.copyOf(hosts).size() < hosts.size()) {
+            throw new ArgumentException("--hosts must name each machine once, but is " + hostArguments);
+        }
+        List<Integer> ports = List.of(port, httpPort, grpcPort);
+        if (httpPort == grpcPort || ports.stream().anyMatch(each -> each < 1 || each > 65_535)) {
+            throw new ArgumentException(
+                    "--port, --http-port and --grpc-port must be 1 to 65535, and the last two must differ, but are "
+                            + ports);
+        }
+        if (Files.exists(directory)) {
+            try (Stream<Path> files = Files.list(directory)) {
+                if (files.findAny().isPresent()) {
+                    throw new ArgumentException(directory.toAbsolutePath()
+                            + " is not empty; choose a new directory, or renew a certificate with 'grape certs'");
+                }
+            }
+        }
+    }
+
+    private void write(List<Host> hosts) throws IOException {
+        ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, Principal.UNSCOPED, new SecureRandom());
+        Files.writeString(Files.createFile(directory.resolve("admin.key"), mode("rw-------")), admin.token() + "\n");
+        KeyFile.write(directory.resolve("keys.yaml"), List.of(admin.key()));
+        boolean sharesMachine = hosts.size() > 1 && hosts.stream().allMatch(Host::isLoopback);
+        for (int nodeId = 1; nodeId <= hosts.size(); nodeId++) {
+            String host = hosts.get(nodeId - 1).name();
+            TlsFiles tls = DevelopmentCa.issue(directory, "node-" + nodeId, List.of(host));
+            Path node = Files.createDirectory(directory.resolve(host), mode("rwx------"));
+            Files.copy(tls.ca(), node.resolve("ca.pem"));
+            Files.move(Objects.requireNonNull(tls.certificate()), node.resolve("node.pem"));
+            Files.move(Objects.requireNonNull(tls.key()), node.resolve("node.key"));
+            KeyFile.write(node.resolve("keys.yaml"), List.of(admin.key()));
+            Files.writeString(node.resolve("grape.service"), UNIT);
+            Path file = Files.writeString(node.resolve("grape.yaml"), configuration(hosts, nodeId, sharesMachine));
+            // Reports now what the node would reject.
+            NodeConfigFile.load(file, Map.of());
+        }
+    }
+
+    private String configuration(List<Host> hosts, int nodeId, boolean sharesMachine) {
+        String members = IntStream.range(0, hosts.size())
+                .mapToObj(i -> "    - {id: %s, endpoint: \"%s\"}"
+                        .formatted(i + 1, hosts.get(i).withPort(port)))
+                .collect(Collectors.joining("\n"));
+        Host host = hosts.get(nodeId - 1);
+        // A machine may resolve its own name to loopback, as Debian does, or to the address of a NAT gateway.
+        boolean bindsAll = !host.isAddress() && !host.name().equals("localhost") && !sharesMachine;
+        return CONFIGURATION.formatted(
+                nodeId,
+                members,
+                ConfigPrinter.formatValue(dataDirectory),
+                bindsAll ? "aeron:\n  bind: \"0.0.0.0:" + port + "\"\n" : "",
+                bindsAll ? "0.0.0.0" : host.name(),
+                httpPort,
+                grpcPort);
+    }
+
+    private static FileAttribute<?> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
+}
