@@ -9,6 +9,7 @@
     <logger name="io.grape" level="${GRAPE_LOG_LEVEL:-INFO}"/>
     <logger name="io.grape.audit" level="INFO"/>
     <logger name="net.openhft" level="WARN"/>
+    <logger name="net.openhft.affinity" level="ERROR"/>
     <!-- It warns of attribute padding in every file that it wrote itself. -->
     <logger name="io.jhdf" level="ERROR"/>
     <root level="WARN">

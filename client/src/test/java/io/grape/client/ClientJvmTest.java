@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs an application in its own JVM. Set {@code -Dgrape.client.jdk=DIRECTORY} to use another JDK, such as Java 21. */
 @Tag("extended")
@@ -41,19 +44,36 @@ class ClientJvmTest extends ClientFixture {
     void clientNeedsOnlyOneJvmFlag(@TempDir Path directory) throws Exception {
         cluster.script = FakeNode::acknowledge;
         startNodes(1);
-        Path java = Path.of(System.getProperty("grape.client.jdk", System.getProperty("java.home")), "bin", "java");
-        Path source = Files.writeString(directory.resolve("Application.java"), APPLICATION);
-        Path output = directory.resolve("output.txt");
 
-        Process process = new ProcessBuilder(
-                        java.toString(), REQUIRED_FLAG, "-cp", classPath(), source.toString(), cluster.endpoints.get(1))
-                .redirectErrorStream(true)
+        assertThat(run(directory, APPLICATION, 0, REQUIRED_FLAG))
+                .contains("writes: 300")
+                .doesNotContain("WARNING:", "Exception", "Error");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "new PointBatch(2);"})
+    void missingFlagIsNamed(String firstStatement, @TempDir Path directory) throws Exception {
+        startNodes(1);
+        String application = APPLICATION.replace("var words", firstStatement + "var words");
+
+        assertThat(run(directory, application, 1)).contains(REQUIRED_FLAG).doesNotContain("IllegalAccessError");
+    }
+
+    private String run(Path directory, String application, int exitCode, String... flags) throws Exception {
+        Path java = Path.of(System.getProperty("grape.client.jdk", System.getProperty("java.home")), "bin", "java");
+        Path source = Files.writeString(directory.resolve("Application.java"), application);
+        Path output = directory.resolve("output.txt");
+        var builder =
+                new ProcessBuilder(java.toString(), "-cp", classPath(), source.toString(), cluster.endpoints.get(1));
+        builder.command().addAll(1, List.of(flags));
+        Process process = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         try {
             assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(output).content().contains("writes: 300").doesNotContain("WARNING:", "Exception", "Error");
-            assertThat(process.exitValue()).isZero();
+            String text = Files.readString(output);
+            assertThat(process.exitValue()).as("%s", text).isEqualTo(exitCode);
+            return text;
         } finally {
             process.destroyForcibly();
         }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "Reuses the CA if the directory has one, and replaces a certificate of the same name. Prints the tls section of the node's configuration."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  grape certs tls", "  grape certs tls --name db1 --hosts db1.example.org,10.0.0.1"})
+        footer = {"  grape certs tls", "  grape certs cluster --hosts db1.example.org,10.0.0.1"})
 final class CertsCommand extends BaseCommand implements Runnable {
     @Parameters(paramLabel = "DIR", description = "Directory for ca.pem, ca.key, NAME.pem and NAME.key")
     private Path directory = Path.of("");

@@ -258,6 +258,30 @@ class LauncherTest {
     }
 
     @Test
+    void bundledRuntimeTakesPrecedenceOverJavaHome() throws Exception {
+        executable(Files.createDirectories(root.resolve("runtime/bin")).resolve("java"), "echo bundled\n");
+        assertThat(launch(root.resolve("bin/grape"), "status")).isEqualTo(new Outcome(0, "bundled\n"));
+    }
+
+    @Test
+    void findsHomebrewsJdk() throws Exception {
+        Path home = Files.createDirectories(root.resolve("opt/openjdk@25/libexec/openjdk.jdk/Contents/Home"));
+        String script = """
+            . bin/find-jdk
+            jdk_major() { case $1 in "$PWD"/opt/*) echo 25 ;; esac; }
+            HOMEBREW_PREFIX=$PWD
+            find_jdk && echo "$JAVA_HOME"
+            """;
+        assertThat(execute(List.of("sh", "-c", script), root)).isEqualTo(new Outcome(0, home + "\n"));
+    }
+
+    @Test
+    void windowsShellIsPointedToWsl() throws Exception {
+        String script = "uname() { echo MINGW64_NT-10.0; }; . bin/find-jdk; find_jdk";
+        assertThat(execute(List.of("sh", "-c", script), root).output()).contains("WSL");
+    }
+
+    @Test
     void resolvesSymbolicLinks() throws Exception {
         Path absolute = Files.createSymbolicLink(directory.resolve("absolute"), root.resolve("grape"));
         Path relative = Files.createSymbolicLink(directory.resolve("relative"), Path.of("absolute"));

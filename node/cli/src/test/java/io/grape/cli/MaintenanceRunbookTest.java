@@ -32,7 +32,7 @@ class MaintenanceRunbookTest {
 
     @Test
     void certificatesAndCaAreRotatedWithoutARestart() throws IOException {
-        var files = DevelopmentCa.issue(directory.resolve("tls"), "db1", List.of("localhost"));
+        var files = DevelopmentCa.issue(directory.resolve("cluster"), "node", List.of("localhost"));
         var tls = Map.of(
                 "GRAPE_TLS_CA",
                 files.ca().toString(),
@@ -48,12 +48,12 @@ class MaintenanceRunbookTest {
             try (GrapeClient client = nodes.connect(1)) {
                 RecoveryFixture.createPoints(client, points);
                 while (runbook.hasNext()) {
-                    runbook.runNext(command -> command.replace("db1.example.org", "localhost")
-                            .replaceAll("(new-)?tls", directory + "/$0"));
+                    runbook.runNext(command ->
+                            command.replace("db1", "localhost").replaceAll("new-ca|cluster", directory + "/$0"));
                     RecoveryFixture.upsertPoints(client, ++points);
                 }
             }
-            assertThat(files.ca()).hasSameTextualContentAs(directory.resolve("new-tls/ca.pem"));
+            assertThat(files.ca()).hasSameTextualContentAs(directory.resolve("new-ca/ca.pem"));
             // A restarted peer and a new client know only the new CA, so node 1 must have reloaded its files.
             nodes.stop(2);
             nodes.start(2);

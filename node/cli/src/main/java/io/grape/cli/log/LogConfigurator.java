@@ -45,6 +45,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         context.getLogger("io.grape").setLevel(Level.toLevel(System.getenv("GRAPE_LOG_LEVEL"), Level.INFO));
         context.getLogger(AuditLog.LOGGER).setLevel(Level.INFO);
         context.getLogger("net.openhft").setLevel(Level.WARN);
+        // Warns that JNA is missing, but Grape does not use this library to bind threads.
+        context.getLogger("net.openhft.affinity").setLevel(Level.ERROR);
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(standardError);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

@@ -1,0 +1,171 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the files of {@code grape cluster init}, and follows the installation guide with them. */
+class ClusterInitTest {
+    private static final List<String> HOSTS = List.of("db1", "db2", "db3");
+
+    private final StringWriter output = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void secretsArePrivateAndNodesGetOnlyTheirOwn() throws IOException {
+        assertThat(init("--hosts 10.0.0.1,10.0.0.2")).isZero();
+
+        List<String> secrets = new ArrayList<>();
+        for (String name : List.of("ca.key", "admin.key", "10.0.0.2/node.key")) {
+            secrets.add(Files.readString(directory.resolve(name)).strip());
+        }
+        Path node = directory.resolve("10.0.0.1");
+        assertThat(node.toFile().list())
+                .containsExactlyInAnyOrder("grape.yaml", "grape.service", "ca.pem", "node.pem", "node.key", "keys.yaml")
+                .allSatisfy(name -> assertThat(node.resolve(name)).content().doesNotContain(secrets));
+        assertThat(output.toString()).doesNotContain(secrets);
+        for (String name : List.of("ca.key", "admin.key", "keys.yaml", "10.0.0.1/node.key", "10.0.0.1/keys.yaml")) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(name))))
+                    .isEqualTo("rw-------");
+        }
+
+        assertThat(init("--hosts 10.0.0.3")).isEqualTo(ExitCode.USAGE);
+        assertThat(directory.resolve("ca.key")).hasContent(secrets.getFirst());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DB1.example.org, db1.example.org, 0.0.0.0:9410, 0.0.0.0",
+        "ca, ca, 0.0.0.0:9410, 0.0.0.0",
+        "localhost, localhost, localhost:9410, localhost",
+        "10.0.0.2, 10.0.0.2, 10.0.0.2:9410, 10.0.0.2",
+        "[fd00::2], fd00:0:0:0:0:0:0:2, [fd00:0:0:0:0:0:0:2]:9410, fd00:0:0:0:0:0:0:2"
+    })
+    void nodeListensWhereItsHostIsReached(String host, String name, String udp, String http) {
+        assertThat(init("--hosts " + host)).as("%s", output).isZero();
+
+        NodeConfig config = NodeConfigFile.load(directory.resolve(name, "grape.yaml"), Map.of());
+        assertThat(config.bindEndpoint()).isEqualTo(udp);
+        assertThat(config.operation().http().host()).isEqualTo(http);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a,A",
+                "a,,b",
+                ",",
+                "../a",
+                "a:9410",
+                "*.a",
+                "a_b",
+                "0.0.0.0",
+                "10.1",
+                "10.0.0.256",
+                "::1,[::1]",
+                "ca.key",
+                "a --port 0",
+                "a --http-port 6334"
+            })
+    void invalidArgumentsLeaveNoFiles(String arguments) {
+        assertThat(init("--hosts " + arguments)).isIn(ExitCode.USAGE, ExitCode.FAULT);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    /** Each host has its own loopback address and directory, and a hosts file replaces DNS. */
+    @Test
+    @Tag("extended")
+    void guideEndsWithAVerifiedHttpsRequestToEachNode() throws IOException {
+        Files.write(
+                directory.resolve("hosts"),
+                Stream.concat(Stream.of("127.0.0.1 localhost"), HOSTS.stream().map(host -> address(host) + " " + host))
+                        .toList());
+        try (var guide = new Runbook("install.md", "## Set up a cluster");
+                var keys = new Runbook("security.md", "## Authenticate clients");
+                var shell = new Shell(directory)) {
+            String instructions = run(guide.next());
+            run(guide.next().replace("scp", "cp").replace("root@$host:/etc/grape", "$host"));
+            for (String program : List.of("useradd", "install", "chown", "systemctl")) {
+                assertThat(guide.next()).startsWith(program).isSubstringOf(instructions);
+            }
+            for (String host : HOSTS) {
+                startService(shell, host);
+            }
+            for (String host : HOSTS) {
+                shell.await(host, () -> succeeds("curl --cacert cluster/ca.pem https://db1:6333/readyz", host));
+            }
+            assertThat(run(guide.next())).contains(HOSTS);
+
+            String request = guide.next();
+            String readKey = run(keys.next()).lines().toList().getLast();
+            String withReadKey = request.replace("$(cat cluster/admin.key)", readKey);
+            assertThat(curl(withReadKey, "db1")).endsWith("401");
+            HOSTS.forEach(host -> run("cp -p cluster/keys.yaml " + host));
+            for (String host : HOSTS) {
+                shell.await("the new key", () -> succeeds(withReadKey, host));
+                assertThat(succeeds(request.replace("--cacert cluster/ca.pem", ""), host))
+                        .isFalse();
+                assertThat(curl(request, host)).contains("\"collections\"").endsWith("200");
+            }
+        }
+    }
+
+    private void startService(Shell shell, String host) throws IOException {
+        Path files = directory.resolve(host);
+        Properties unit = new Properties();
+        unit.load(new StringReader(Files.readString(files.resolve("grape.service"))));
+        String command = unit.getProperty("ExecStart")
+                .replace("/etc/grape", files.toString())
+                .replace("/opt/grape/bin/grape", grape());
+        shell.start(HOSTS.indexOf(host), "exec " + command, Map.of("GRAPE_DATA_DIRECTORY", files + "-data"));
+    }
+
+    private boolean succeeds(String command, String host) {
+        return curl(command, host).endsWith("200");
+    }
+
+    /** Returns the body, followed by the status. */
+    private String curl(String command, String host) {
+        return run(command.replace("db1:", host + ":")
+                + " -s -m 60 --retry 1 --retry-connrefused --noproxy '*' -w '%{http_code}' --connect-to ::"
+                + address(host) + ": || [ $? != 127 ]");
+    }
+
+    private String run(String command) {
+        return Shell.run("cd " + directory + " && " + command.replace("grape ", grape() + " "));
+    }
+
+    private String grape() {
+        return Shell.grape("-Djdk.net.hosts.file=" + directory.resolve("hosts"));
+    }
+
+    private static String address(String host) {
+        return "127.0.95." + (HOSTS.indexOf(host) + 1);
+    }
+
+    private int init(String options) {
+        var writer = new PrintWriter(output, true);
+        return GrapeCli.run(writer, writer, ("cluster init " + directory + " " + options).split(" ", -1));
+    }
+}
