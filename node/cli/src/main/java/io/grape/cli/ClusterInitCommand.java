@@ -51,27 +51,6 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
     private static final Pattern HOST_NAME = Pattern.compile(
             "(?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)*(?!\\d+$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
-    private static final String CONFIGURATION = """
-            # Relative paths start at the directory of this file.
-            node:
-              id: %s
-            cluster:
-              members:
-            %s
-            data:
-              directory: %s
-            %shttp:
-              host: "%s"
-              port: %s
-              grpc-port: %s
-            tls:
-              certificate: node.pem
-              key: node.key
-              ca: ca.pem
-            security:
-              keys-file: keys.yaml
-            """;
-
     private static final String UNIT = """
             [Unit]
             Description=Grape vector database
@@ -152,7 +131,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
 
         boolean isLoopback() {
             try {
-                return InetAddress.getByName(name).isLoopbackAddress();
+                return Stream.of(InetAddress.getAllByName(name)).allMatch(InetAddress::isLoopbackAddress);
             } catch (UnknownHostException _) {
                 return false;
             }
@@ -238,14 +217,33 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
         Host host = hosts.get(nodeId - 1);
         // A machine may resolve its own name to loopback, as Debian does, or to the address of a NAT gateway.
         boolean bindsAll = !host.isAddress() && !host.name().equals("localhost") && !sharesMachine;
-        return CONFIGURATION.formatted(
-                nodeId,
-                members,
-                ConfigPrinter.formatValue(dataDirectory),
-                bindsAll ? "aeron:\n  bind: \"0.0.0.0:" + port + "\"\n" : "",
-                bindsAll ? "0.0.0.0" : host.name(),
-                httpPort,
-                grpcPort);
+        return """
+                # Relative paths start at the directory of this file.
+                node:
+                  id: %s
+                cluster:
+                  members:
+                %s
+                data:
+                  directory: %s
+                %shttp:
+                  host: "%s"
+                  port: %s
+                  grpc-port: %s
+                tls:
+                  certificate: node.pem
+                  key: node.key
+                  ca: ca.pem
+                security:
+                  keys-file: keys.yaml
+                """.formatted(
+                        nodeId,
+                        members,
+                        ConfigPrinter.formatValue(dataDirectory),
+                        bindsAll ? "aeron:\n  bind: \"0.0.0.0:" + port + "\"\n" : "",
+                        bindsAll ? "0.0.0.0" : host.name(),
+                        httpPort,
+                        grpcPort);
     }
 
     private static FileAttribute<?> mode(String permissions) {
