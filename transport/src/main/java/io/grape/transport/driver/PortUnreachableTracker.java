@@ -4,6 +4,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.UdpChannel;
 import io.grape.platform.HotPath;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
@@ -43,6 +44,9 @@ final class PortUnreachableTracker {
 
     /** Send channel endpoint that counts port unreachable errors while polling for status messages. */
     static class Endpoint extends DrainingSendEndpoint {
+        /** Debian maps a machine's own name to this address; see the Debian Reference, section 5.1.1. */
+        private static final InetAddress OWN_NAME = new InetSocketAddress("127.0.1.1", 0).getAddress();
+
         private final PortUnreachableTracker tracker;
         private final int channelStatusId;
         private final AtomicLong errorCount = new AtomicLong();
@@ -89,11 +93,13 @@ final class PortUnreachableTracker {
         @HotPath
         public int send(ByteBuffer buffer) {
             DatagramChannel socket = sendDatagramChannel;
-            if (socket == null || !socket.isConnected()) {
+            boolean isToOwnName = connectAddress != null && OWN_NAME.equals(connectAddress.getAddress());
+            if (socket == null || (!socket.isConnected() && !isToOwnName)) {
                 return super.send(buffer);
             }
             try {
-                return socket.write(buffer);
+                // A node that listens on all addresses replies from 127.0.0.1, which a connected socket would discard.
+                return isToOwnName ? socket.disconnect().send(buffer, connectAddress) : socket.write(buffer);
             } catch (PortUnreachableException e) {
                 return 0;
             } catch (IOException e) {
