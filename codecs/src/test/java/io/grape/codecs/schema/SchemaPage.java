@@ -12,11 +12,18 @@ import java.util.Set;
 /** Generates the Markdown tables of {@code docs/reference/wire-protocol.md} from the schema. */
 public final class SchemaPage {
     private final Schema schema;
+    private final List<Field> writeHeader;
     private final Set<String> usedTypes = new HashSet<>(List.of("messageHeader", "groupSizeEncoding"));
     private final StringBuilder page = new StringBuilder();
 
     private SchemaPage(Schema schema) {
         this.schema = schema;
+        this.writeHeader = schema.messages().stream()
+                .filter(message -> message.name().equals("Upsert"))
+                .findAny()
+                .orElseThrow()
+                .fields()
+                .subList(0, 5);
     }
 
     /** Returns field tables for client messages and their types, and a one-line summary of every other message. */
@@ -57,6 +64,11 @@ public final class SchemaPage {
         line("Generated from schema %d, version %d. Fields are listed in wire order.", schema.id(), schema.version());
         line("A suffix such as (v3) gives the version that added the field.");
         line("");
+        line("The *write header* has these fields, and the *session header* the first two of them:");
+        line("");
+        fieldTableHeader();
+        writeHeader.forEach(field -> row("", field));
+        line("");
         schema.messages().stream().filter(SchemaPage::isClientMessage).forEach(this::message);
     }
 
@@ -71,12 +83,29 @@ public final class SchemaPage {
     }
 
     private void block(Message block, String prefix) {
-        block.fields().forEach(field -> row(prefix, field));
+        int headerFields = startsWithHeader(block, 5) ? 5 : startsWithHeader(block, 2) ? 2 : 0;
+        if (headerFields > 0) {
+            line("| *%s header* | | |", headerFields == 5 ? "write" : "session");
+        }
+        block.fields().stream().skip(headerFields).forEach(field -> row(prefix, field));
         for (Message group : block.groups()) {
             line("| %s%s | group | %s |", prefix, group.name(), group.description());
             block(group, prefix + group.name() + ".");
         }
         block.data().forEach(data -> row(prefix, data));
+    }
+
+    private boolean startsWithHeader(Message block, int count) {
+        // In the messages of the session protocol, the correlation id is that of another message.
+        return !block.name().matches("Session.*|Fragment")
+                && block.fields().stream()
+                        .limit(count)
+                        .map(Field::name)
+                        .toList()
+                        .equals(writeHeader.stream()
+                                .limit(count)
+                                .map(Field::name)
+                                .toList());
     }
 
     private void types() {
