@@ -19,6 +19,10 @@
                 <include>bin/jvm-flags</include>
                 <include>data/README.md</include>
                 <include>data/glove-20k.gvec</include>
+                <include>deploy/grafana/*</include>
+                <include>deploy/kubernetes/*</include>
+                <include>deploy/prometheus/*</include>
+                <include>deploy/systemd/*</include>
             </includes>
             <fileMode>0644</fileMode>
         </fileSet>
