@@ -7,10 +7,12 @@ import io.grape.codecs.sbe.ActivateFeatureVersionEncoder;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
+import io.grape.codecs.sbe.DropCollectionEncoder;
 import io.grape.codecs.sbe.ImportRowsEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
+import io.grape.codecs.sbe.UndropCollectionEncoder;
 import io.grape.codecs.sbe.UpdateAliasesEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateEncoder;
@@ -155,6 +157,19 @@ public final class GoldenLog implements AutoCloseable {
                         .actions(text)
                         .limit();
             case "drop" -> copy(new Requests().drop(0, 0, Integer.parseInt(text)), buffer);
+            case "retain" ->
+                new DropCollectionEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .collectionId(COLLECTION)
+                        .droppedAtMs(1)
+                        .retentionMs(Long.parseLong(text))
+                        .limit();
+            case "undrop" ->
+                new UndropCollectionEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .collectionId(COLLECTION)
+                        .name(text)
+                        .limit();
             case "delete" -> copy(new Requests().delete(0, 0, COLLECTION, Long.parseLong(text)), buffer);
             case "catalog" ->
                 new CatalogEntry(
