@@ -9,6 +9,7 @@ import io.grape.server.TestPorts;
 import io.grape.server.security.ServerKey;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
