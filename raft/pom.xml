@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.grape</groupId>
         <artifactId>grape</artifactId>
-        <version>0.4.0-SNAPSHOT</version>
+        <version>0.4.0</version>
     </parent>
     <artifactId>grape-raft</artifactId>
     <name>Grape raft</name>

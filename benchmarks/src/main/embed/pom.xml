@@ -4,7 +4,7 @@
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.grape</groupId>
     <artifactId>grape-embed-glosses</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <dependencies>
         <dependency>
             <groupId>dev.langchain4j</groupId>
