@@ -1145,6 +1145,26 @@
         <field name="requestId" id="5" type="int64" description="Random number that identifies the repetitions of one request"/>
         <field name="afterIndex" id="6" type="int64" description="Log index that the replica must apply first"/>
     </sbe:message>
+    <sbe:message name="PurgeCollection" id="600" description="Admin request: erases deleted data from the files of one node; each repetition advances it">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="requestId" id="3" type="int64" description="Random number that identifies the repetitions of one request"/>
+        <field name="collectionId" id="4" type="int32" description="The live collection, or 0 if there is none"/>
+        <group name="positions" id="5" dimensionType="groupSizeEncoding" description="What the replicas must apply first">
+            <field name="index" id="6" type="int64" description="Log index"/>
+            <field name="groupId" id="7" type="int32" description="Group id"/>
+        </group>
+        <data name="name" id="8" type="varStringEncoding" description="Collection name, for authorization and the audit log"/>
+    </sbe:message>
+    <sbe:message name="PurgeReply" id="601" description="Reports the state of a PurgeCollection request">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="isWorking" id="3" type="BooleanType" description="Whether the node is writing files"/>
+        <group name="nodes" id="4" dimensionType="groupSizeEncoding" description="The cluster's nodes">
+            <field name="nodeId" id="5" type="int32" description="Node id"/>
+        </group>
+        <data name="remaining" id="6" type="varStringEncoding" description="What is not erased yet; empty when done"/>
+    </sbe:message>
     <sbe:message name="CompactionReply" id="301" description="Reports the state of a CompactCollection or RebuildCollection request">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>

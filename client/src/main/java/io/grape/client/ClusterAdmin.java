@@ -1,7 +1,10 @@
 package io.grape.client;
 
 import io.grape.client.admin.ClusterStatus;
+import io.grape.client.admin.PurgeResult;
 import io.grape.client.admin.ReplicaPlacement;
+import io.grape.client.internal.call.CatalogClient;
+import io.grape.client.internal.call.PurgeCall;
 import io.grape.client.internal.routing.ClientRequest;
 import io.grape.client.internal.routing.ReplyDecoder;
 import io.grape.client.internal.routing.RequestRouter;
@@ -171,5 +174,20 @@ public final class ClusterAdmin {
 
     private void execute(ClientRequest request) {
         router.await(request, ReplyDecoder::write);
+    }
+
+    /**
+     * Erases what has been deleted or overwritten in a collection, and all dropped collections of that name, from the files
+     * of every node. Backups and collection snapshots are not changed. Requires the admin role.
+     *
+     * <p>Reads and writes continue, but the {@linkplain ChangeFeed change feeds} of all collections lose their history. The call
+     * waits while the nodes write files, and for the request timeout on any other obstacle. It is safe to repeat.
+     *
+     * @param name a collection name or alias; it need not exist any more
+     * @return what the name referred to, once every node is done
+     * @throws GrapeException if data may remain; the message names each such node and the reason
+     */
+    public PurgeResult purge(String name) {
+        return PurgeCall.run(router, new CatalogClient(router), name);
     }
 }

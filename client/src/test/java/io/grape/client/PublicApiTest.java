@@ -34,6 +34,7 @@ class PublicApiTest {
                 callback.WriteCallback callback.SearchCallback callback.GetCallback callback.Cancellable
                 callback.HitCursor callback.PointCursor callback.SearchOptions
                 admin.ClusterStatus admin.NodeStatus admin.Rebalance admin.ReplicaPlacement admin.CompactionResult
+                admin.PurgeResult
                 """));
     }
 

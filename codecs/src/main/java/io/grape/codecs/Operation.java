@@ -25,6 +25,8 @@ import io.grape.codecs.sbe.PinReplyDecoder;
 import io.grape.codecs.sbe.PlacementQueryDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
 import io.grape.codecs.sbe.PublishCollectionDecoder;
+import io.grape.codecs.sbe.PurgeCollectionDecoder;
+import io.grape.codecs.sbe.PurgeReplyDecoder;
 import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
@@ -256,6 +258,14 @@ public enum Operation {
             Kind.READ,
             Role.ADMIN,
             Routing.DATA_GROUP,
+            Merge.NONE),
+    /** Advances the erasure of a collection's deleted data on one node. It changes no replicated state. */
+    PURGE_COLLECTION(
+            PurgeCollectionDecoder.TEMPLATE_ID,
+            PurgeReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.ADMIN,
+            Routing.METADATA,
             Merge.NONE),
     /** Reports the state of one replica. */
     STATUS(

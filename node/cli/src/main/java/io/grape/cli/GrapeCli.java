@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
             IngestCommand.class,
             ExportCommand.class,
             MigrateCommand.class,
+            PurgeCommand.class,
             RebalanceCommand.class,
             SearchCommand.class,
             QueryCommand.class,

@@ -11,6 +11,8 @@ import io.grape.codecs.GrapeException;
 import io.grape.model.filter.Filter;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.raft.core.BootstrapPolicy;
@@ -113,6 +115,38 @@ class AuditTest {
         assertThat(lines)
                 .filteredOn(line -> line.matches(".*DELETE_BY_FILTER.*OK"))
                 .containsExactly(deletion, deletion);
+    }
+
+    @Test
+    void purgeNeedsTheAdminRoleOnItsNameAndIsRecordedOnce() {
+        byte[] bob = addKey("bob", "--role=admin", "--collections=a*").getBytes(StandardCharsets.US_ASCII);
+        byte[] carol = addKey("carol", "--role=write").getBytes(StandardCharsets.US_ASCII);
+        NodeConfig config = NodeConfigFile.single(
+                directory.resolve("data"),
+                TestPorts.free(),
+                Map.of(
+                        "GRAPE_SECURITY_KEYS_FILE",
+                        directory.resolve("keys").toString(),
+                        "GRAPE_JOURNAL_SEGMENT_MIB",
+                        "16"));
+        appender.start();
+        logger.addAppender(appender);
+        try (GrapeNode node = GrapeNode.launch(config);
+                GrapeClient scoped =
+                        GrapeClient.connect(node.clientConfig().credentials(bob).build());
+                GrapeClient writer = GrapeClient.connect(
+                        node.clientConfig().credentials(carol).build())) {
+            scoped.createCollection("a", CollectionSchema.empty());
+            assertThat(scoped.admin().purge("a").collectionExists()).isTrue();
+            assertThat(scoped.admin().purge("absent").collectionExists()).isFalse();
+            assertThatThrownBy(() -> scoped.admin().purge("b")).hasMessageContaining("does not permit");
+            assertThatThrownBy(() -> writer.admin().purge("a")).hasMessageContaining("admin");
+        } finally {
+            logger.detachAppender(appender);
+        }
+        assertThat(lines)
+                .filteredOn(line -> line.matches(line("bob", "PURGE_COLLECTION", "a, run \\w+", "OK")))
+                .hasSize(1);
     }
 
     private void assertBackupIsDenied(NodeConfig config, String scopedKey) throws IOException {

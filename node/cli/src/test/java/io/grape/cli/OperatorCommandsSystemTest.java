@@ -55,6 +55,7 @@ class OperatorCommandsSystemTest {
             assertThat(run("collection", "compact", "words", "--rebuild", "--json", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).startsWith("{\"bytesBefore\":0,\"bytesAfter\":0,\"replicas\":[{\"group\":1");
+            assertPurges(endpoint);
             assertThat(run("delete", "-c", "words", "1", "2", "-e", endpoint)).isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("Deleted 0 of 2 points");
             assertThat(run("delete", "-c", "words", "1", "--json", "-e", endpoint))
@@ -248,5 +249,12 @@ class OperatorCommandsSystemTest {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
         return GrapeCli.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+    }
+
+    private void assertPurges(String endpoint) {
+        assertThat(run("purge", "words", "-e", endpoint)).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("Purged words on nodes [0]", "snapshots are not changed");
+        assertThat(run("purge", "wrods", "--json", "-e", endpoint)).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("\"collectionExists\":false", "check the spelling");
     }
 }

@@ -444,6 +444,15 @@ public final class DataDirectory implements AutoCloseable {
         return Long.parseLong(value);
     }
 
+    /** Returns the directories of the journals that were set aside as damaged. */
+    List<Path> damagedJournals() throws IOException {
+        try (Stream<Path> children = Files.list(path)) {
+            return children.filter(child -> child.getFileName().toString().startsWith("damaged"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** Returns the journal directory. */
     public Path journal() {
         return path.resolve(JOURNAL);

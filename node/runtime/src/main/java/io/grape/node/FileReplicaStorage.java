@@ -14,6 +14,7 @@ import io.grape.raft.pipeline.GroupSlot;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.CollectionStores;
 import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.query.Purger;
 import io.grape.store.replica.GroupCheckpoints;
 import io.grape.store.replica.MissingLogCheck;
 import io.grape.store.request.Replies;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
@@ -43,6 +45,7 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
     private final CollectionStores stores;
     private final Wiring wiring;
     private final ExecutorService files;
+    private final Purger purger;
     private final Map<Integer, FileHandle> open = new ConcurrentSkipListMap<>();
 
     /** Connects a replica to the rest of the node. */
@@ -55,10 +58,11 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
         FaultException onLogLost(FaultException failure);
     }
 
-    FileReplicaStorage(int nodeId, DataDirectory data, CollectionStores stores, Wiring wiring) {
+    FileReplicaStorage(int nodeId, DataDirectory data, CollectionStores stores, List<Journal> journals, Wiring wiring) {
         this.data = data;
         this.stores = stores;
         this.wiring = wiring;
+        this.purger = new NodePurger(data, this::checkpointsByGroup, journals);
         this.files =
                 Executors.newSingleThreadExecutor(CpuAffinity.unboundThreads("grape-" + nodeId + "-replica-files"));
     }
@@ -110,6 +114,17 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
             CloseHelper.close(ex::addSuppressed, state);
             throw ex;
         }
+    }
+
+    @Override
+    public Purger purger() {
+        return purger;
+    }
+
+    private Map<Integer, GroupCheckpoints> checkpointsByGroup() {
+        Map<Integer, GroupCheckpoints> all = new TreeMap<>();
+        open.forEach((groupId, handle) -> all.put(groupId, handle.checkpoints));
+        return all;
     }
 
     /** Schedules a check of every manifest. */

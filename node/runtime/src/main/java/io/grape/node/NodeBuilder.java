@@ -488,7 +488,7 @@ final class NodeBuilder {
             DataDirectory data, CollectionStores stores, SessionRegistry registry, List<Journal> journals) {
         List<ReplyRecorder> applyRecorders =
                 journals.stream().map(_ -> telemetry.requests().newRecorder()).toList();
-        return new FileReplicaStorage(config.nodeId(), data, stores, new FileReplicaStorage.Wiring() {
+        return new FileReplicaStorage(config.nodeId(), data, stores, journals, new FileReplicaStorage.Wiring() {
             @Override
             public Replies replies(int groupId, LocalReplicas owner) {
                 int pipelineId = owner.journalOf(groupId).config().pipelineId();

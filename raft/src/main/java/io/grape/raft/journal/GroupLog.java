@@ -123,7 +123,7 @@ public final class GroupLog implements RaftLog {
     }
 
     /**
-     * Returns the last index that may keep a corrupt segment in use. While it is at least {@link #firstIndex}, the owner
+     * Returns the last index that may keep a corrupt or purged segment in use. While it is at least {@link #firstIndex}, the owner
      * should take a checkpoint and compact the log.
      */
     @HotPath
@@ -131,7 +131,7 @@ public final class GroupLog implements RaftLog {
         return Math.min(suspectThrough, current.lastIndex);
     }
 
-    /** Marks all entries as suspect because of corruption before a journal position, unless that has been done before. */
+    /** Marks all entries as suspect because the journal before a position is corrupt or being erased. Idempotent. */
     void markSuspect(long position) {
         if (position > suspectPosition && !current.underRepair) {
             suspectPosition = position;

@@ -16,6 +16,8 @@ import io.grape.raft.journal.segment.SegmentTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ public final class Journal implements AutoCloseable {
     private final SegmentTable segments;
     private final JournalRecovery.Tail recovered;
     private final boolean isForRepair;
+    private final Queue<JournalErasure> dueErasures = new ConcurrentLinkedQueue<>();
     private SyncMark.@Nullable Writer mark;
 
     private Journal(
@@ -284,6 +287,9 @@ public final class Journal implements AutoCloseable {
     @HotPath
     public int maintain() {
         pool.retryIfThreadless();
+        if (!dueErasures.isEmpty() && !hasStaged()) {
+            dueErasures.remove().advance();
+        }
         return writer.maintain();
     }
 
@@ -317,6 +323,11 @@ public final class Journal implements AutoCloseable {
     /** Returns whether a segment is available for the next roll. Thread-safe. */
     public SegmentPool.Availability segmentAvailability() {
         return pool.availability();
+    }
+
+    /** Creates an erasure of the entries written so far, which the caller must poll. Thread-safe. */
+    public JournalErasure newErasure() {
+        return new JournalErasure(writer, pool, dueErasures);
     }
 
     /** Creates a scrubber for a journal on the real file system. */

@@ -21,7 +21,9 @@ import org.agrona.IoUtil;
  * {@link #finish} then puts them in place. The journal must be closed.
  */
 public final class JournalRebuild {
-    private static final String UNFINISHED = "rebuilt.tmp";
+    /** The subdirectory of a journal that an interrupted rebuild leaves behind. */
+    public static final String UNFINISHED = "rebuilt.tmp";
+
     private static final String COMMITTED = "rebuilt";
 
     private JournalRebuild() {}

@@ -12,6 +12,7 @@ import io.grape.client.internal.session.RequestFields;
 import io.grape.client.internal.session.RequestSlot;
 import io.grape.codecs.Operation;
 import io.grape.codecs.PublishRequest;
+import io.grape.codecs.PurgeRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.AlterCollectionEncoder;
@@ -33,6 +34,7 @@ import io.grape.codecs.sbe.PinAction;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
 import io.grape.codecs.sbe.PublishCollectionEncoder;
+import io.grape.codecs.sbe.PurgeCollectionEncoder;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.RebalanceOperation;
@@ -285,6 +287,15 @@ public final class ClientRequest {
         var encoder = new CompactCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.requestId(requestId).afterIndex(afterIndex);
         return finishEncoding(encoder.limit()).inCollection(collection);
+    }
+
+    public ClientRequest purge(PurgeRequest purge) {
+        var encoder = new PurgeCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.requestId(purge.requestId()).collectionId(purge.collectionId());
+        var positions = encoder.positionsCount(purge.indexByGroup().size());
+        purge.indexByGroup()
+                .forEach((group, index) -> positions.next().index(index).groupId(group));
+        return finishEncoding(encoder.name(purge.name()).limit());
     }
 
     public ClientRequest rebuild(CollectionInfo collection, long requestId, long afterIndex) {

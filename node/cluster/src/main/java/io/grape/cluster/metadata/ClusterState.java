@@ -136,6 +136,7 @@ public final class ClusterState implements ClusterSummary {
     }
 
     /** Returns the ids of the current cluster members in ascending order. Thread-safe. */
+    @Override
     public List<Integer> nodes() {
         return router.table().groups().stream()
                 .filter(group -> group.groupId() == HostedGroups.METADATA)

@@ -47,7 +47,7 @@ final class RecoverySource implements AutoCloseable {
         GroupDirectories current = StoredCheckpoints.directories(root, groupId);
         List<GroupDirectories> replicas = new ArrayList<>(List.of(current));
         List<Path> journalRoots = new ArrayList<>(List.of(root.resolve("journal")));
-        for (Path discarded : children(current.manifests().resolve("discarded"), "\\d+")) {
+        for (Path discarded : children(current.discarded(), "\\d+")) {
             replicas.add(new GroupDirectories(discarded.resolve("checkpoints"), discarded.resolve("collections")));
             journalRoots.add(discarded.resolve("journal"));
         }

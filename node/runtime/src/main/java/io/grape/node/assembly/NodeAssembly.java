@@ -244,7 +244,8 @@ public final class NodeAssembly {
     public QueryWorker newQueryWorker(QueryWorker.Setup setup, Supplier<List<Problem>> problems) {
         var context = new QueryContext(
                 settings.identity(), groups, replicas.cluster(), settings.limits(), MessageLimits.MAX_REPLY_BYTES);
-        return new QueryWorker(queries, setup, context.withProblems(problems), newReplies());
+        return new QueryWorker(
+                queries, setup, context.withProblems(problems).withPurger(replicas.storage.purger()), newReplies());
     }
 
     /** Returns a thread-safe proposer to the metadata group, whichever node leads it. Commands can be lost. */

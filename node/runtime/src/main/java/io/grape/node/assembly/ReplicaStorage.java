@@ -5,6 +5,7 @@ import io.grape.raft.core.RaftTrace;
 import io.grape.raft.core.SnapshotStore;
 import io.grape.raft.pipeline.GroupSlot;
 import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.query.Purger;
 import io.grape.store.request.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.StoreFactory;
@@ -17,6 +18,11 @@ import org.agrona.concurrent.Agent;
 public interface ReplicaStorage {
     /** Returns the groups of which anything is stored. */
     List<Integer> storedGroups();
+
+    /** Returns what erases deleted data from this storage. */
+    default Purger purger() {
+        return Purger.NONE;
+    }
 
     /** Does the blocking part of creating a replica, so that a pipeline thread may then call {@link #open}. */
     CompletableFuture<?> prepare(int groupId);

@@ -2,6 +2,7 @@ package io.grape.server.security;
 
 import io.grape.codecs.Operation;
 import io.grape.codecs.PublishRequest;
+import io.grape.codecs.PurgeRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Role;
@@ -90,6 +91,13 @@ public record AdminAction(long correlationId, Operation operation, String target
                 collection(request, catalog) + ", run "
                         + Long.toHexString(
                                 request.decode(new RebuildCollectionDecoder()).requestId());
+            case PURGE_COLLECTION -> {
+                PurgeRequest purge = PurgeRequest.of(request);
+                String name = purge.collectionId() == PurgeRequest.NO_COLLECTION
+                        ? purge.name()
+                        : collection(request, catalog);
+                yield name + ", run " + Long.toHexString(purge.requestId());
+            }
             case CHANGE_PIN -> {
                 ChangePinDecoder change = request.decode(new ChangePinDecoder());
                 yield change.action() == PinAction.HOLD ? "hold " + Long.toHexString(change.pinId()) : null;
@@ -156,7 +164,7 @@ public record AdminAction(long correlationId, Operation operation, String target
     public boolean continues(@Nullable AdminAction previous) {
         return previous != null
                 && operation != Operation.UPDATE
-                && operation.routing() != Operation.Routing.METADATA
+                && (operation.routing() != Operation.Routing.METADATA || operation == Operation.PURGE_COLLECTION)
                 && operation == previous.operation
                 && target.equals(previous.target);
     }

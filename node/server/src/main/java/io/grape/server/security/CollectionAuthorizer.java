@@ -4,6 +4,7 @@ import io.grape.codecs.BackPressure;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.PublishRequest;
+import io.grape.codecs.PurgeRequest;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
@@ -46,6 +47,7 @@ public final class CollectionAuthorizer {
             // Every client needs these four. Their handlers omit what belongs to other collections.
             case ROUTE_QUERY, LIST_COLLECTIONS -> true;
             case READ_CHANGES -> group.groupId() != HostedGroups.METADATA;
+            case PURGE_COLLECTION -> mayPurge(principal, request, group.state().catalog());
             case STATUS -> request.groupId() == RequestView.NO_GROUP; // a ping
             case CREATE_COLLECTION, UNDROP_COLLECTION, RENAME_COLLECTION, PUBLISH_COLLECTION, UPDATE_ALIASES ->
                 namesAreInScope(principal, request, group.state().catalog());
@@ -69,6 +71,12 @@ public final class CollectionAuthorizer {
                     : BackPressure.CATALOG_CHANGE.reject(request);
         }
         return principal.mayAccess(collection.name()) ? ErrorCode.OK : deny(principal, request);
+    }
+
+    /** A live collection is authorized by its id. */
+    private static boolean mayPurge(Principal principal, RequestView request, Catalog<?> catalog) {
+        return catalog.byId(request.collectionId()) != null
+                || principal.mayAccess(PurgeRequest.of(request).name());
     }
 
     private static ErrorCode deny(Principal principal, RequestView request) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every replica applies the same {@code ChangePin} entries, so a backup can continue on a new leader. Pins are
  * nevertheless not replicated state: they affect no other entry, are in no checkpoint, and may be discarded at any time.
  *
- * <p>Confined to the apply thread, except for {@link #find}.
+ * <p>Confined to the apply thread, except for {@link #find} and {@link #isEmpty}.
  */
 public final class BackupPins {
     static final int MAX_PINS = 16;

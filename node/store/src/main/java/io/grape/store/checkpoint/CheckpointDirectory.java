@@ -483,6 +483,24 @@ public final class CheckpointDirectory {
         }
     }
 
+    /** Returns the manifests before an index, the exported indexes, and the store directories whose id is not ignored. */
+    public List<Path> listForPurge(long index, IntPredicate isIgnored) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Path file : files.list(directory, "")) {
+            boolean isOldManifest = file.getFileName().toString().contains(SUFFIX) && file.compareTo(path(index)) < 0;
+            if (isOldManifest || file.equals(exportedIndexes())) {
+                found.add(file);
+            }
+        }
+        for (Path store : files.list(collections, "")) {
+            Matcher name = STORE_NAME.matcher(store.getFileName().toString());
+            if (name.matches() && !isIgnored.test(Integer.parseInt(name.group(1)))) {
+                found.add(store);
+            }
+        }
+        return found;
+    }
+
     private static boolean isObsolete(String name, IntPredicate wasCreated, long index) {
         Matcher matcher = STORE_NAME.matcher(name);
         if (!matcher.matches()) {

@@ -8,4 +8,9 @@ import java.nio.file.Path;
  * @param manifests directory of the checkpoint manifests
  * @param collections parent of the store directories
  */
-public record GroupDirectories(Path manifests, Path collections) {}
+public record GroupDirectories(Path manifests, Path collections) {
+    /** Returns the directory that keeps a damaged replica until it has been repaired. */
+    public Path discarded() {
+        return manifests.resolve("discarded");
+    }
+}

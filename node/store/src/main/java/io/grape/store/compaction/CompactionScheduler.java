@@ -11,6 +11,7 @@ import io.grape.store.request.DamagedPoints;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.CompactionRequests;
+import io.grape.store.storage.CompactionRequests.Mode;
 import io.grape.store.storage.MappedStore;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.StoreCompaction;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>Replicas compact independently at {@linkplain CompactionWindow staggered times}. Compaction changes neither the
  * state hash nor exact query results. After a crash it starts over, because no checkpoint references the new store.
  *
- * <p>Confined to the apply thread, except for {@link #directories}.
+ * <p>Confined to the apply thread, unless noted otherwise.
  */
 public final class CompactionScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionScheduler.class);
@@ -70,7 +72,7 @@ public final class CompactionScheduler {
 
     private @Nullable Job activeJob;
     private CompactionRequests.@Nullable Request request;
-    private boolean isCheckpointRequested;
+    private final AtomicBoolean isCheckpointRequested = new AtomicBoolean();
     private long nextRequestPollNs;
     private long nextCheckNs;
     private long minIndexLag;
@@ -114,6 +116,14 @@ public final class CompactionScheduler {
 
     /** Returns the directory names of all open stores. Thread-safe. */
     public Set<String> directories() {
+        Set<String> names = activeDirectories();
+        // Read these last: a store is registered as retired before it leaves the catalog.
+        names.addAll(retiredStores.directories());
+        return names;
+    }
+
+    /** Like {@link #directories}, but without the stores that were dropped or replaced. Thread-safe. */
+    public Set<String> activeDirectories() {
         Set<String> names = new HashSet<>();
         // Read this first: it is cleared only after the target store has joined the catalog or been retired.
         String inProgress = targetDirectory;
@@ -123,8 +133,6 @@ public final class CompactionScheduler {
         for (CollectionStore store : machine.stores().byId().values()) {
             names.add(MappedStore.of(store).directoryName());
         }
-        // Read these last: a store is registered as retired before it leaves the catalog.
-        names.addAll(retiredStores.directories());
         return names;
     }
 
@@ -166,9 +174,12 @@ public final class CompactionScheduler {
 
     /** Returns whether a client waits for a checkpoint to delete files, and clears that condition. */
     public boolean takeCheckpointRequest() {
-        boolean wasRequested = isCheckpointRequested;
-        isCheckpointRequested = false;
-        return wasRequested;
+        return isCheckpointRequested.get() && isCheckpointRequested.getAndSet(false);
+    }
+
+    /** Requests a checkpoint that deletes obsolete files, even if no entry has been applied. Thread-safe. */
+    public void requestCheckpoint() {
+        isCheckpointRequested.set(true);
     }
 
     /** Starts the next forced compaction, or completes the current one once the old files are gone. */
@@ -178,7 +189,8 @@ public final class CompactionScheduler {
         }
         nextRequestPollNs = nowNs + REQUEST_POLL_NS;
         replaced.removeIf(Files::notExists);
-        if (request != null && replaced.isEmpty()) {
+        // A purge looks for the old files itself, so that it can report what keeps them.
+        if (request != null && (replaced.isEmpty() || request.mode() == Mode.PURGE)) {
             request.outcome().complete(true);
         }
         if (request != null && !request.outcome().isDone()) {
@@ -191,20 +203,21 @@ public final class CompactionScheduler {
             MappedStore mapped = MappedStore.of(collection.store());
             releaseJournalSpace.run();
             if (StoreCompaction.hasGarbage(mapped.points())
-                    || (isRebuildRequested() && mapped.points().hasGraphs())) {
+                    || isRequested(Mode.PURGE)
+                    || (isRequested(Mode.REBUILD) && mapped.points().hasGraphs())) {
                 mapped.disk().refresh();
                 requireSpace(mapped, mapped.points().liveBytes());
                 start(collection.id(), mapped, nowNs);
-            } else {
+            } else if (!replaced.isEmpty()) {
                 // The checkpoint after an earlier compaction may have failed.
-                isCheckpointRequested = !replaced.isEmpty();
+                requestCheckpoint();
             }
         }
         return 1;
     }
 
-    private boolean isRebuildRequested() {
-        return request != null && request.rebuildsGraphs();
+    private boolean isRequested(Mode mode) {
+        return request != null && request.mode() == mode;
     }
 
     private int startIfDue(long nowNs) {
@@ -242,7 +255,9 @@ public final class CompactionScheduler {
         targetDirectory = section.directoryName();
         MappedStore target = MappedStore.of(opener.open(directory.prepareStorePath(section.directoryName()), section));
         target.setDamagePolicy(directory.damage());
-        StoreCompaction compaction = new StoreCompaction(points, target.points(), isRebuildRequested());
+        // After a snapshot, the name of an earlier store may recur. Its files have just been deleted.
+        replaced.remove(target.points().directory());
+        StoreCompaction compaction = new StoreCompaction(points, target.points(), isRequested(Mode.REBUILD));
         minIndexLag = Long.MAX_VALUE;
         activeJob = new Job(
                 collectionId,

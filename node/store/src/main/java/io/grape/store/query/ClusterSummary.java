@@ -1,5 +1,7 @@
 package io.grape.store.query;
 
+import java.util.List;
+
 /** What status replies report from the state of the metadata group. Thread-safe. */
 public interface ClusterSummary {
     /** Returns the cluster's random identifier, which backups record, or 0 until it has been assigned. */
@@ -10,4 +12,7 @@ public interface ClusterSummary {
 
     /** Returns when the last backup succeeded, in milliseconds since the epoch, or 0. */
     long lastBackupMs();
+
+    /** Returns the ids of the cluster's nodes. */
+    List<Integer> nodes();
 }

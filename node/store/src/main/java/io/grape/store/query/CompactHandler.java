@@ -14,6 +14,7 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Rejections;
 import io.grape.store.request.ResponseSender;
 import io.grape.store.storage.CompactionRequests;
+import io.grape.store.storage.CompactionRequests.Mode;
 import io.grape.store.storage.MappedStore;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -29,14 +30,13 @@ final class CompactHandler implements ReadHandler {
     public ErrorCode execute(RequestView request, HostedGroup group, ReadMeter meter) {
         if (request.operation() == Operation.REBUILD_COLLECTION) {
             RebuildCollectionDecoder message = request.decode(new RebuildCollectionDecoder());
-            return poll(request, group, message.requestId(), message.afterIndex(), true);
+            return poll(request, group, message.requestId(), message.afterIndex(), Mode.REBUILD);
         }
         CompactCollectionDecoder message = request.decode(new CompactCollectionDecoder());
-        return poll(request, group, message.requestId(), message.afterIndex(), false);
+        return poll(request, group, message.requestId(), message.afterIndex(), Mode.COMPACT);
     }
 
-    private ErrorCode poll(
-            RequestView request, HostedGroup group, long requestId, long afterIndex, boolean rebuildsGraphs) {
+    private ErrorCode poll(RequestView request, HostedGroup group, long requestId, long afterIndex, Mode mode) {
         if (group.appliedIndex().getAsLong() < afterIndex) {
             return BackPressure.REPLICA_BUSY.reject(request);
         }
@@ -47,7 +47,7 @@ final class CompactHandler implements ReadHandler {
         CompactionRequests requests = group.state().stores().compactionRequests();
         CompactionRequests.Request compaction = requests.find(requestId);
         if (compaction == null) {
-            compaction = requests.submit(requestId, collection.id(), rebuildsGraphs, diskBytes(collection));
+            compaction = requests.submit(requestId, collection.id(), mode, diskBytes(collection));
         }
         boolean isDone = compaction.outcome().isDone();
         if (compaction.outcome().isCompletedExceptionally()) {

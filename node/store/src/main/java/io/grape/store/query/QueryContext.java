@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * @param maxReplyLength maximum reply size in bytes
  * @param resultBudget bounds the results that all handlers are building
  * @param problems supplies the health problems that the node observes
+ * @param purger erases deleted data from the files of the node
  */
 public record QueryContext(
         NodeIdentity identity,
@@ -31,16 +32,30 @@ public record QueryContext(
         NodeLimits limits,
         int maxReplyLength,
         MemoryBudget resultBudget,
-        Supplier<List<Problem>> problems) {
+        Supplier<List<Problem>> problems,
+        Purger purger) {
     /** Creates a context whose handlers together may build one reply of the maximum size. */
     public QueryContext(
             NodeIdentity identity, HostedGroups groups, ClusterSummary cluster, NodeLimits limits, int maxReplyLength) {
-        this(identity, groups, cluster, limits, maxReplyLength, new MemoryBudget(maxReplyLength), List::of);
+        this(
+                identity,
+                groups,
+                cluster,
+                limits,
+                maxReplyLength,
+                new MemoryBudget(maxReplyLength),
+                List::of,
+                Purger.NONE);
     }
 
     /** Returns a copy whose status replies carry the supplied problems. */
     public QueryContext withProblems(Supplier<List<Problem>> source) {
-        return new QueryContext(identity, groups, cluster, limits, maxReplyLength, resultBudget, source);
+        return new QueryContext(identity, groups, cluster, limits, maxReplyLength, resultBudget, source, purger);
+    }
+
+    /** Returns a copy for a node that has files. */
+    public QueryContext withPurger(Purger files) {
+        return new QueryContext(identity, groups, cluster, limits, maxReplyLength, resultBudget, problems, files);
     }
 
     /**

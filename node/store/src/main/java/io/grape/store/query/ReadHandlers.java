@@ -20,6 +20,7 @@ final class ReadHandlers {
                 .add(Operation.LIST_COLLECTIONS, new ListCollectionsHandler(replies))
                 .add(Operation.COMPACT_COLLECTION, new CompactHandler(replies))
                 .add(Operation.REBUILD_COLLECTION, new CompactHandler(replies))
+                .add(Operation.PURGE_COLLECTION, new PurgeHandler(context, replies))
                 .add(Operation.STATUS, new StatusHandler(context, replies))
                 .add(Operation.ROUTE_QUERY, new RouteQueryHandler(context, replies))
                 .build();

@@ -35,7 +35,7 @@ final class DiscardedReplicas {
     DiscardedReplicas(GroupDirectories directories, GroupLog log) {
         this.directories = directories;
         this.log = log;
-        this.root = directories.manifests().resolve("discarded");
+        this.root = directories.discarded();
         this.hasCopies = Files.exists(root);
     }
 

@@ -2,6 +2,7 @@ package io.grape.store.replica;
 
 import com.lmax.disruptor.Sequence;
 import io.grape.codecs.FaultException;
+import io.grape.codecs.PurgeRequest;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.SnapshotStore;
 import io.grape.raft.core.membership.Membership;
@@ -40,6 +41,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +81,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     private final MembershipTracker members;
     private final Lock verificationLock = new ReentrantLock();
     private volatile boolean closed;
+    private volatile LongSupplier applied = () -> 0;
 
     /**
      * Dependencies and settings of a group's checkpoints.
@@ -332,6 +336,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     public Agent wrapApplyAgent(Agent applyAgent, Sequence appliedIndex) {
         StateMachine machine = setup.machine();
         ApplyBarrier barrier = receiver.barrier();
+        applied = appliedIndex::get;
         var scheduler = new CheckpointScheduler(
                 machine,
                 members,
@@ -361,6 +366,18 @@ public final class GroupCheckpoints implements AutoCloseable {
     /** Requests a checkpoint as soon as possible. Thread-safe. */
     public void request() {
         checkpointer.request();
+    }
+
+    /**
+     * Creates this replica's part of a purge. Thread-safe.
+     *
+     * @param metadata the node's replica of the metadata group
+     */
+    public ReplicaPurge newPurge(PurgeRequest request, GroupCheckpoints metadata) {
+        IntPredicate isPurged = id -> id == request.collectionId()
+                || metadata.setup.machine().catalog().byId(id) == null;
+        return new ReplicaPurge(
+                request, isPurged, setup, directory, checkpointer, compactions, () -> applied.getAsLong());
     }
 
     /** Returns the counters. Thread-safe. */

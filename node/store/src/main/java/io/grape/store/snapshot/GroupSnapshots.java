@@ -142,7 +142,7 @@ public final class GroupSnapshots implements SnapshotStore {
         return hasCapacity && index() != lastCompactedCheckpoint ? compact(group, journal, log, nowNs) : 0;
     }
 
-    /** Compacts the entries that keep a corrupt journal segment in use, even if followers then need a snapshot. */
+    /** Compacts the entries that keep a corrupt or purged journal segment in use, even if followers then need a snapshot. */
     private int replaceSuspectEntries(RaftGroup group, GroupLog log, long nowNs) {
         if (index() < log.suspectThrough() && checkpointer.isIdle()) {
             checkpointer.request();

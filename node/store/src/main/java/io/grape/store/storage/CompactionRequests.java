@@ -17,16 +17,25 @@ public final class CompactionRequests {
     private final SequencedMap<Long, Request> requests = new LinkedHashMap<>();
     private volatile boolean hasPending;
 
+    /** How much a request rewrites. */
+    public enum Mode {
+        /** Copies the store if that frees space. */
+        COMPACT,
+        /** Also builds the graphs again instead of remapping them, even without garbage. */
+        REBUILD,
+        /** Always copies the store, because dropped vectors and indexes may leave bytes that are not counted as garbage. */
+        PURGE
+    }
+
     /**
      * One client's request.
      *
      * @param collectionId the collection to compact
-     * @param rebuildsGraphs whether to build the graphs again instead of remapping them, even without garbage
+     * @param mode how much to rewrite
      * @param bytesBefore size of its store when the request arrived
      * @param outcome completes once the old files are deleted, or fails with a {@link GrapeException}
      */
-    public record Request(
-            int collectionId, boolean rebuildsGraphs, long bytesBefore, CompletableFuture<Boolean> outcome) {}
+    public record Request(int collectionId, Mode mode, long bytesBefore, CompletableFuture<Boolean> outcome) {}
 
     /** Returns the request with a client-chosen id, or null. */
     public synchronized @Nullable Request find(long requestId) {
@@ -34,13 +43,13 @@ public final class CompactionRequests {
     }
 
     /** Queues a request, unless one has this id already, and returns it. */
-    public synchronized Request submit(long requestId, int collectionId, boolean rebuildsGraphs, long bytesBefore) {
+    public synchronized Request submit(long requestId, int collectionId, Mode mode, long bytesBefore) {
         if (requests.size() == MAX_REQUESTS) {
             requests.pollFirstEntry();
         }
         hasPending = true;
         return requests.computeIfAbsent(
-                requestId, _ -> new Request(collectionId, rebuildsGraphs, bytesBefore, new CompletableFuture<>()));
+                requestId, _ -> new Request(collectionId, mode, bytesBefore, new CompletableFuture<>()));
     }
 
     /** Returns whether {@link #next} may return a request. Takes no lock. */

@@ -265,6 +265,11 @@ class HiddenShardReadsTest {
         }
 
         @Override
+        public List<Integer> nodes() {
+            return List.of();
+        }
+
+        @Override
         public long clusterUid() {
             return 1;
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.PlatformCheckpointFiles;
+import io.grape.store.storage.CompactionRequests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -143,7 +144,7 @@ class PowerCutScenario {
         long stamp = cluster.latestStamp(replica, 1);
         replica.checkpoints().request();
         cluster.runUntil("log compaction", () -> replica.log().firstIndex() > index);
-        replica.machine().stores().compactionRequests().submit(1, 1, false, 0);
+        replica.machine().stores().compactionRequests().submit(1, 1, CompactionRequests.Mode.COMPACT, 0);
         CrashTestSupport.runUntilCrash(step, () -> cluster.runUntil("the crash", () -> false));
         assertThat(replica.appliedIndex()).isEqualTo(index);
         cluster.kill(1);

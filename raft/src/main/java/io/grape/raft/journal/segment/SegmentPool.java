@@ -59,6 +59,14 @@ public final class SegmentPool implements AutoCloseable {
     private int minFreeInPeriod;
     private int surplus;
     private boolean isReleasing;
+
+    /** The last sequence whose contents must not stay in a free segment, or -1. */
+    private long eraseThrough = -1;
+
+    /** Segments that have left the queues for the current step, or for one that failed. */
+    private int unfinished;
+
+    private boolean hasStepSegment;
     private @Nullable Thread worker;
     private volatile Availability availability = Availability.PREPARING;
 
@@ -153,6 +161,35 @@ public final class SegmentPool implements AutoCloseable {
         try {
             isReleasing = true;
             changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Zero-fills or deletes every free segment, and those up to a sequence once they are recycled. {@link #take} returns
+     * none of their contents from now on.
+     */
+    public void erase(long throughSequence) {
+        lock.lock();
+        try {
+            eraseThrough = throughSequence;
+            leftover.addAll(ready);
+            ready.clear();
+            if (availability == Availability.READY) {
+                availability = Availability.PREPARING;
+            }
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether {@link #erase} has dealt with every segment that was recycled so far. */
+    public boolean isErased() {
+        lock.lock();
+        try {
+            return retired.isEmpty() && leftover.isEmpty() && unfinished == 0;
         } finally {
             lock.unlock();
         }
@@ -295,6 +332,10 @@ public final class SegmentPool implements AutoCloseable {
         lock.lock();
         try {
             failure = fault;
+            if (hasStepSegment && fault == null) {
+                unfinished--;
+            }
+            hasStepSegment = false;
             if (fault != null && fault.severity() != Severity.RETRY) {
                 availability = Availability.FAILED;
             } else if (!ready.isEmpty()) {
@@ -315,12 +356,13 @@ public final class SegmentPool implements AutoCloseable {
     private void prepareOne() throws IOException {
         Segment segment = poll(retired);
         if (segment != null) {
+            long sequence = segment.sequence();
             if (!allocator.freeOrDelete(segment)) {
                 return;
             }
             int retained = readyCount();
             if (retained < MIN_RECYCLED_SEGMENTS || (!threadless && allocator.mayRetain(retained + 1))) {
-                add(ready, segment);
+                addFreed(segment, sequence);
             } else {
                 allocator.remove(segment);
             }
@@ -385,10 +427,24 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
+    private void addFreed(Segment segment, long formerSequence) {
+        lock.lock();
+        try {
+            add(formerSequence <= eraseThrough ? leftover : ready, segment);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private @Nullable Segment poll(ArrayDeque<Segment> queue) {
         lock.lock();
         try {
-            return queue.poll();
+            Segment segment = queue.poll();
+            if (segment != null) {
+                hasStepSegment = true;
+                unfinished++;
+            }
+            return segment;
         } finally {
             lock.unlock();
         }
@@ -402,7 +458,7 @@ public final class SegmentPool implements AutoCloseable {
             }
             surplus--;
             minFreeInPeriod--;
-            return (leftover.isEmpty() ? ready : leftover).remove();
+            return poll(leftover.isEmpty() ? ready : leftover);
         } finally {
             lock.unlock();
         }
@@ -445,7 +501,8 @@ public final class SegmentPool implements AutoCloseable {
     }
 
     private boolean hasSurplus() {
-        return (isReleasing || surplus > 0) && freeCount() > MIN_RETAINED_SEGMENTS;
+        boolean isErasing = eraseThrough >= 0 && !leftover.isEmpty();
+        return (isReleasing || isErasing || surplus > 0) && freeCount() > MIN_RETAINED_SEGMENTS;
     }
 
     private boolean isIdle() {

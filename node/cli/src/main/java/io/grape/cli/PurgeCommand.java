@@ -1,0 +1,56 @@
+package io.grape.cli;
+
+import io.grape.client.GrapeClient;
+import io.grape.client.admin.PurgeResult;
+import io.grape.model.json.Trees;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code grape purge}: erases deleted data from the files of every node. */
+@Command(
+        name = "purge",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Erases a collection's deleted data from every node's files.",
+            "Also removes dropped collections of that name for good, and the change feed's history for all collections. Backups and collection snapshots are not changed."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = "  grape purge words")
+final class PurgeCommand extends ClientCommand {
+    private static final String NOTE = "Backups and collection snapshots are not changed, and may still hold the data.";
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of a live or dropped collection")
+    private String name = "";
+
+    @Override
+    public Integer call() {
+        try (GrapeClient client = options.connect()) {
+            PurgeResult result = client.admin().purge(name);
+            printer().print(() -> json(result), () -> Stream.of(summary(result), NOTE));
+        }
+        return ExitCode.OK;
+    }
+
+    private JsonNode json(PurgeResult result) {
+        ObjectNode json = Trees.object()
+                .put("collectionExists", result.collectionExists())
+                .put("removedCollections", result.removedCollections())
+                .put("message", summary(result) + " " + NOTE);
+        result.nodeIds().forEach(json.putArray("nodes")::add);
+        return json;
+    }
+
+    private String summary(PurgeResult result) {
+        if (!result.collectionExists() && result.removedCollections() == 0) {
+            return "Warning: no live or dropped collection is named '" + name
+                    + "'; check the spelling. Only the remains of permanently dropped collections were erased, on nodes "
+                    + result.nodeIds() + ".";
+        }
+        return "Purged " + name + " on nodes " + result.nodeIds() + ". Dropped collections removed: "
+                + result.removedCollections() + "."
+                + (result.collectionExists() ? "" : " No live collection has this name.");
+    }
+}

@@ -1,0 +1,226 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.GrapeClient;
+import io.grape.client.admin.PurgeResult;
+import io.grape.client.collection.Position;
+import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import io.grape.model.key.ShardKey;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.Sharding;
+import io.grape.model.update.Selector;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.OperationSettings;
+import io.grape.node.config.PlacementSettings;
+import io.grape.platform.testing.Wait;
+import io.grape.shards.ShardTable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Searches every file of the nodes for data that was purged. */
+@Tag("extended")
+@Timeout(120)
+class PurgeSystemTest {
+    /** Also reads as three floats of ordinary size. */
+    private static final String SECRET = "secAretBxyzC";
+
+    private static final float[] PLAIN = {1, 2, 3};
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void erasesEveryKindOfDeletedDataAndKeepsTheRest() throws IOException {
+        try (TestNodes nodes = start(1)) {
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+                CollectionClient tenants = client.createCollection(
+                        "tenants", CollectionSchema.of(3, Metric.EUCLIDEAN).sharding(Sharding.BY_KEY));
+                tenants.createIndex("note", IndexType.KEYWORD);
+                tenants.createShardKeys(List.of(ShardKey.of(SECRET), ShardKey.of("stays")));
+                tenants.withShardKey(ShardKey.of(SECRET)).upsert(secret(1));
+                CollectionClient stays = tenants.withShardKey(ShardKey.of("stays"));
+                Position first = stays.upsert(secret(1), secret(2)).positions().getFirst();
+                stays.upsert(Point.of(1, PLAIN, Map.of()));
+                stays.delete(Selector.where(Filter.field("note").eq(SECRET)));
+                tenants.deleteShardKey(ShardKey.of(SECRET));
+                assertThat(purge(client, "tenants")).isEqualTo(new PurgeResult(true, 0, List.of(1)));
+                assertThatThrownBy(() -> client.changes(first).poll(TIMEOUT)).hasMessageContaining("compacted");
+
+                // A dropped vector leaves no deleted row.
+                float[] vector = new float[3];
+                ByteBuffer.wrap(SECRET.getBytes(StandardCharsets.US_ASCII))
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .asFloatBuffer()
+                        .get(vector);
+                stays.upsert(Point.of(3, vector, Map.of()));
+                tenants.dropVector("");
+                purge(client, "tenants");
+
+                CollectionClient dropped = create(client);
+                dropped.createIndex(SECRET, IndexType.KEYWORD);
+                client.dropCollection("notes");
+                assertThat(purge(client, "notes").collectionExists()).isFalse();
+            }
+            nodes.stop(1);
+            nodes.start(1);
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+                assertThat(client.on("tenants").count().points()).isEqualTo(2);
+            }
+        }
+        assertThat(holders()).isEmpty();
+    }
+
+    @Test
+    void namesABackupPinAndDamagedFilesUntilTheyAreGone() throws IOException {
+        try (TestNodes nodes = start(1);
+                GrapeClient client = nodes.connect(TIMEOUT);
+                GrapeClient impatient = nodes.connect(Duration.ofSeconds(3))) {
+            CollectionClient notes = create(client);
+            Path damaged = Files.createDirectory(nodes.directoryOf(1).resolve("damaged-3"));
+            try (var _ = client.bulk().snapshot()) {
+                notes.delete(0);
+                assertThatThrownBy(() -> impatient.admin().purge("notes"))
+                        .hasMessageContainingAll("node 1", "pinned by a backup", damaged.toString());
+            }
+            Files.delete(damaged);
+            client.admin().purge("notes");
+            assertThat(holders()).isEmpty();
+        }
+    }
+
+    @Test
+    void namesAnAbsentNodeAndErasesItsFilesOnceItHasReturned() throws IOException {
+        try (TestNodes nodes = start(3);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            CollectionClient notes = create(client);
+            notes.compact();
+            nodes.stop(3);
+            notes.delete(0);
+            client.listCollections();
+            try (GrapeClient impatient = nodes.connect(Duration.ofSeconds(4))) {
+                assertThatThrownBy(() -> impatient.admin().purge("notes"))
+                        .hasMessageContainingAll("incomplete", "node 3:");
+            }
+            assertThat(holders()).isNotEmpty().allMatch(file -> file.startsWith(nodes.directoryOf(3)));
+
+            nodes.start(3);
+            assertThat(client.admin().purge("notes").nodeIds()).containsExactly(1, 2, 3);
+            assertThat(holders()).isEmpty();
+        }
+    }
+
+    @Test
+    void succeedsDuringWritesMigrationsAndARestart() throws IOException {
+        try (TestNodes nodes = start(3);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            CollectionClient notes = create(client);
+            ShardTable table = client.shards().table();
+            int shard = table.shardOf(notes.info().id(), 0, 0);
+            client.shards().move(shard, table.groupOf(shard) == 1 ? 2 : 1);
+            notes.delete(0);
+            var purge = CompletableFuture.supplyAsync(() -> client.admin().purge("notes"));
+            long written = 0;
+            while (!purge.isDone()) {
+                notes.upsert(Point.of(++written, PLAIN, Map.of()));
+                if (written == 30) {
+                    nodes.stop(2);
+                    nodes.start(2);
+                }
+            }
+            assertThat(purge.join().nodeIds()).hasSize(3);
+            assertThat(holders()).isEmpty();
+            assertThat(notes.count().points()).isEqualTo(written);
+        }
+    }
+
+    @Test
+    void coversReplicasThatMoveMeanwhile() throws IOException {
+        try (TestNodes nodes = start(4);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            CollectionClient notes = create(client);
+            int groupId = notes.delete(0).positions().getFirst().groupId();
+            ShardTable table = client.shards().table();
+            var byMembership =
+                    Stream.of(1, 2, 3, 4).collect(Collectors.partitioningBy(id -> table.isMember(groupId, id)));
+            int target = byMembership.get(false).getFirst();
+            client.admin().moveReplica(groupId, byMembership.get(true).getFirst(), target);
+            client.admin().purge("notes");
+            assertThat(holders()).isEmpty();
+            Wait.until("the move", () -> client.shards().table().isMember(groupId, target));
+            assertThat(holders()).isEmpty();
+        }
+    }
+
+    private TestNodes start(int count) {
+        var nodes = new TestNodes(
+                directory,
+                CheckpointSettings.defaults(),
+                count,
+                new GroupSettings(8, 2, PlacementSettings.defaults()),
+                OperationSettings.embedded());
+        nodes.startAll();
+        return nodes;
+    }
+
+    private static CollectionClient create(GrapeClient client) {
+        CollectionClient notes = client.createCollection("notes", 3, Metric.EUCLIDEAN);
+        notes.upsert(secret(0));
+        return notes;
+    }
+
+    private static Point secret(long id) {
+        return Point.of(id, PLAIN, Map.of("note", SECRET));
+    }
+
+    private PurgeResult purge(GrapeClient client, String name) throws IOException {
+        assertThat(holders()).isNotEmpty();
+        PurgeResult result = client.admin().purge(name);
+        assertThat(holders()).isEmpty();
+        return result;
+    }
+
+    private List<Path> holders() throws IOException {
+        return holders(directory);
+    }
+
+    private static List<Path> holders(Path path) throws IOException {
+        try {
+            if (!Files.isDirectory(path)) {
+                return Files.readString(path, StandardCharsets.ISO_8859_1).contains(SECRET) ? List.of(path) : List.of();
+            }
+            List<Path> found = new ArrayList<>();
+            try (var children = Files.newDirectoryStream(path)) {
+                for (Path child : children) {
+                    found.addAll(holders(child));
+                }
+            }
+            return found;
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return List.of();
+        }
+    }
+}

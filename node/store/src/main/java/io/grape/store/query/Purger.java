@@ -1,0 +1,17 @@
+package io.grape.store.query;
+
+import io.grape.codecs.PurgeRequest;
+import io.grape.store.storage.PurgeProgress;
+
+/** Erases deleted data from this node's files. Thread-safe. */
+public interface Purger {
+    /** For a node that has no files. */
+    Purger NONE = _ -> PurgeProgress.DONE;
+
+    /**
+     * Starts or advances a purge, without waiting for it.
+     *
+     * @throws io.grape.codecs.GrapeException if it has failed
+     */
+    PurgeProgress poll(PurgeRequest request);
+}
