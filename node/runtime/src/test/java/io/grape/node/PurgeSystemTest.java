@@ -83,7 +83,13 @@ class PurgeSystemTest {
                 CollectionClient dropped = create(client);
                 dropped.createIndex(SECRET, IndexType.KEYWORD);
                 client.dropCollection("notes");
-                assertThat(purge(client, "notes").collectionExists()).isFalse();
+                assertThat(purge(client, "notes")).isEqualTo(new PurgeResult(false, 1, List.of(1)));
+                assertThat(client.listDroppedCollections()).isEmpty();
+
+                // An empty collection is dropped permanently.
+                create(client).delete(0);
+                client.dropCollection("notes");
+                assertThat(purge(client, "notes")).isEqualTo(new PurgeResult(false, 0, List.of(1)));
             }
             nodes.stop(1);
             nodes.start(1);
@@ -162,6 +168,11 @@ class PurgeSystemTest {
         try (TestNodes nodes = start(4);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             CollectionClient notes = create(client);
+            Wait.until(
+                    "three replicas per group",
+                    () -> client.admin().placement().groups().stream()
+                            .allMatch(group ->
+                                    group.isSettled() && group.replicas().size() == 3));
             int groupId = notes.delete(0).positions().getFirst().groupId();
             ShardTable table = client.shards().table();
             var byMembership =
@@ -180,7 +191,7 @@ class PurgeSystemTest {
                 directory,
                 CheckpointSettings.defaults(),
                 count,
-                new GroupSettings(8, 2, PlacementSettings.defaults()),
+                new GroupSettings(8, count > 3 ? GroupSettings.ONE_PER_NODE : 2, PlacementSettings.defaults()),
                 OperationSettings.embedded());
         nodes.startAll();
         return nodes;

@@ -10,7 +10,6 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PurgeReplyDecoder;
-import io.grape.model.schema.Names;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,8 +48,8 @@ public final class PurgeCall {
 
     /** Implements {@code ClusterAdmin.purge}. */
     public static PurgeResult run(RequestRouter router, CatalogClient catalog, String name) {
-        Names.checkCollection(name);
-        int removed = 0; // REMOVE
+
+        int removed = catalog.removeDropped(name);
         Optional<CollectionInfo> live = catalog.find(name);
         // A linearizable read of all groups gives the positions that include every acknowledged write.
         Map<Integer, Long> indexes = router.await(
