@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
 import io.grape.client.admin.PurgeResult;
+import io.grape.client.admin.ReplicaPlacement;
 import io.grape.client.collection.Position;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
@@ -174,14 +175,15 @@ class PurgeSystemTest {
                             .allMatch(group ->
                                     group.isSettled() && group.replicas().size() == 3));
             int groupId = notes.delete(0).positions().getFirst().groupId();
-            ShardTable table = client.shards().table();
-            var byMembership =
-                    Stream.of(1, 2, 3, 4).collect(Collectors.partitioningBy(id -> table.isMember(groupId, id)));
+            ReplicaPlacement.Group placed = client.admin().placement().groups().get(groupId - 1);
+            var byMembership = Stream.of(1, 2, 3, 4).collect(Collectors.partitioningBy(placed::includesNode));
             int target = byMembership.get(false).getFirst();
             client.admin().moveReplica(groupId, byMembership.get(true).getFirst(), target);
             client.admin().purge("notes");
             assertThat(holders()).isEmpty();
-            Wait.until("the move", () -> client.shards().table().isMember(groupId, target));
+            Wait.until(
+                    "the move",
+                    () -> client.admin().placement().groups().get(groupId - 1).isSettled());
             assertThat(holders()).isEmpty();
         }
     }
