@@ -60,8 +60,8 @@ public final class SegmentPool implements AutoCloseable {
     private int surplus;
     private boolean isReleasing;
 
-    /** The last sequence whose contents must not stay in a free segment, or -1. */
-    private long eraseThrough = -1;
+    /** The last sequence whose contents must not stay in a free segment. Until an erasure, it is below that of any segment. */
+    private long eraseThrough = Long.MIN_VALUE;
 
     /** Segments that have left the queues for the current step, or for one that failed. */
     private int unfinished;
