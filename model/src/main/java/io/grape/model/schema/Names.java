@@ -1,5 +1,6 @@
 package io.grape.model.schema;
 
+import io.grape.codecs.Principal;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,9 @@ import java.util.regex.Pattern;
 
 /** The rules for names of collections, aliases and vectors. */
 public final class Names {
+    /** Starts the name under which a restore loads a collection. */
+    public static final String STAGING_PREFIX = "_restoring-";
+
     /** Maximum length of a collection name or alias, in Unicode characters. */
     public static final int MAX_COLLECTION_CHARS = 255;
     /** Maximum length of a vector name, in UTF-8 bytes. */
@@ -47,5 +51,10 @@ public final class Names {
             throw ModelException.invalid("name " + Checks.quote(name)
                     + " must be valid Unicode without < > : \" / \\ | ? *, NUL and U+001F");
         }
+    }
+
+    /** Returns whether a name is the temporary one of a running or interrupted restore. */
+    public static boolean isStaging(String name) {
+        return name.matches(STAGING_PREFIX + "[0-9a-f]{16}") || name.startsWith(Principal.SCOPED_STAGING_PREFIX);
     }
 }

@@ -2,6 +2,7 @@ package io.grape.cli;
 
 import io.grape.transport.tls.DevelopmentCa;
 import io.grape.transport.tls.TlsFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -35,6 +36,9 @@ final class CertsCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {
+        if (Files.notExists(directory.resolve("ca.key"))) {
+            err().println("Creating a new CA in " + directory + "; existing nodes and clients do not trust it.");
+        }
         TlsFiles files = DevelopmentCa.issue(directory.toAbsolutePath(), name, hosts);
         out().printf("tls:%n  certificate: %s%n  key: %s%n  ca: %s%n", files.certificate(), files.key(), files.ca())
                 .flush();

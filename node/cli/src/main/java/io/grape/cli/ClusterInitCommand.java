@@ -173,6 +173,22 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
         if (hosts.isEmpty() || Set.copyOf(hosts).size() < hosts.size()) {
             throw new ArgumentException("--hosts must name each machine once, but is " + hostArguments);
         }
+        // Other names may resolve differently on the nodes than here.
+        long networks = hosts.stream()
+                .filter(host ->
+                        host.isAddress() || !host.isLoopback() || host.name().equals("localhost"))
+                .map(Host::isLoopback)
+                .distinct()
+                .count();
+        long families = hosts.stream()
+                .filter(Host::isAddress)
+                .map(host -> host.name().contains(":"))
+                .distinct()
+                .count();
+        if (networks > 1 || families > 1) {
+            throw new ArgumentException("--hosts " + hostArguments
+                    + " cannot all reach each other; do not mix loopback with other addresses, or IPv4 with IPv6");
+        }
         List<Integer> ports = List.of(port, httpPort, grpcPort);
         if (httpPort == grpcPort || ports.stream().anyMatch(each -> each < 1 || each > 65_535)) {
             throw new ArgumentException(

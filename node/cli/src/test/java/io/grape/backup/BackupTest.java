@@ -32,6 +32,7 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.Names;
 import io.grape.model.schema.Sharding;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Selector;
@@ -659,7 +660,7 @@ class BackupTest {
         Manifest manifest = backUp();
         fill("first", 1, 2);
         BackupRepository disturbed = onEachChunk(() -> client.listCollections().stream()
-                .filter(collection -> Restorer.isStagingName(collection.name()))
+                .filter(collection -> Names.isStaging(collection.name()))
                 .skip(1)
                 .forEach(collection -> fill(collection.name(), 1, 2)));
         assertThatThrownBy(() -> restorer(disturbed, true).restore(manifest.collections()))

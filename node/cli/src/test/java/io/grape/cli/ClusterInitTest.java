@@ -74,6 +74,8 @@ class ClusterInitTest {
     @ValueSource(
             strings = {
                 "a,A",
+                "localhost,10.0.0.2",
+                "10.0.0.1,fd00::2",
                 "a,,b",
                 ",",
                 "../a",

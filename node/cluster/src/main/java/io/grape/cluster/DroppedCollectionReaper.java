@@ -100,12 +100,17 @@ public final class DroppedCollectionReaper implements Agent {
         measureDirectories(catalog);
         budget.disk().refresh();
         long headroomBytes = headroomBytes();
+        long compactionBytes = budget.disk().takeRefusedCompactionBytes();
+        boolean wouldEnableCompaction = !budget.disk().isNearReserve(compactionBytes - bytesOf(_ -> true));
+        long diskBytes = Math.max(headroomBytes, wouldEnableCompaction ? compactionBytes : 0);
         boolean isMemoryShort = memory.usedPercent() >= MAX_MEMORY_PERCENT;
         Set<Integer> requested = new HashSet<>();
         for (CollectionDescriptor collection : catalog.dropped()) {
             long freeingBytes = bytesOf(id -> catalog.byId(id) == null || requested.contains(id));
             // The memory that a collection uses is unknown, so each removal waits for the effect of the last.
-            boolean isShort = isSpaceShort(headroomBytes - freeingBytes) || (isMemoryShort && freeingBytes == 0);
+            boolean isShort = budget.disk().isNearReserve(diskBytes - freeingBytes)
+                    || budget.checkCapacity(headroomBytes - freeingBytes) != ErrorCode.OK
+                    || (isMemoryShort && freeingBytes == 0);
             String reason =
                     reasonToRemove(collection, isShort && !groups.dataGroups().isEmpty());
             if (reason != null) {
@@ -161,10 +166,6 @@ public final class DroppedCollectionReaper implements Agent {
                                 collection -> collection.store().growthBytes(bytes / collection.fixedRowBytes(), bytes))
                         .max()
                         .orElse(bytes);
-    }
-
-    private boolean isSpaceShort(long neededBytes) {
-        return budget.disk().isNearReserve(neededBytes) || budget.checkCapacity(neededBytes) != ErrorCode.OK;
     }
 
     private void requestRemoval(CollectionDescriptor collection, String reason) {

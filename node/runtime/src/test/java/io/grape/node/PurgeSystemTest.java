@@ -11,6 +11,7 @@ import io.grape.client.collection.Position;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
 import io.grape.model.key.ShardKey;
+import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
@@ -99,6 +100,22 @@ class PurgeSystemTest {
             }
         }
         assertThat(holders()).isEmpty();
+    }
+
+    @Test
+    void followsAnAliasAndNamesTheCopyOfAnInterruptedRestore() throws IOException {
+        String staging = "_restoring-0123456789abcdef";
+        try (TestNodes nodes = start(1);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            create(client).rename(staging);
+            create(client);
+            client.dropCollection("notes");
+            create(client).delete(0);
+            client.updateAliases(AliasAction.create("current", "notes"));
+            assertThatThrownBy(() -> client.admin().purge("current")).hasMessageContaining(staging);
+            client.dropCollection(staging);
+            purge(client, "current");
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.model.schema.Names;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -155,7 +156,7 @@ final class BackupWriter {
 
     private static List<CollectionInfo> withoutStaging(List<CollectionInfo> collections) {
         return collections.stream()
-                .filter(collection -> !Restorer.isStagingName(collection.name()))
+                .filter(collection -> !Names.isStaging(collection.name()))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.grape.backup;
 
 import static io.grape.codecs.Principal.SCOPED_STAGING_PREFIX;
+import static io.grape.model.schema.Names.STAGING_PREFIX;
 
 import io.grape.client.GrapeClient;
 import io.grape.client.bulk.EncodedRow;
@@ -25,7 +26,6 @@ import java.util.function.Function;
  * thread-safe.
  */
 final class Restorer {
-    private static final String STAGING_PREFIX = "_restoring-";
 
     /** One chunk is read while another is written. More would only queue in the leaders. */
     private static final int CONCURRENT_CHUNKS = 2;
@@ -67,10 +67,6 @@ final class Restorer {
         this.mayOverwrite = mayOverwrite;
         this.listener = listener;
         this.retries = retries;
-    }
-
-    static boolean isStagingName(String name) {
-        return name.matches(STAGING_PREFIX + "[0-9a-f]{16}") || name.startsWith(SCOPED_STAGING_PREFIX);
     }
 
     /**
@@ -119,15 +115,27 @@ final class Restorer {
     private void restoreExpiry(Manifest.Entry entry, CollectionInfo staged) {
         PayloadPath field = entry.definition().schema().expiryField();
         if (field != null) {
-            Filter isExpired = new Filter.DatetimeRange(field, new Bounds<>(null, null, null, Instant.now()));
-            long expired = retries.get(() -> client.on(staged).count(isExpired)).points();
-            if (expired > 0) {
-                listener.onWarning("expiry will delete " + expired + " of the " + entry.points()
-                        + " restored points of '" + entry.definition().name() + "', whose time in '" + field
-                        + "' has passed; to keep them, restore a backup with --no-expiry");
-            }
+            warnOfExpiry(entry, staged, field);
             retries.run(() -> client.on(staged).setExpiry(field.toString()));
         }
+    }
+
+    private void warnOfExpiry(Manifest.Entry entry, CollectionInfo staged, PayloadPath field) {
+        String amount;
+        try {
+            Filter isExpired = new Filter.DatetimeRange(field, new Bounds<>(null, null, null, Instant.now()));
+            long expired = client.on(staged).count(isExpired).points();
+            if (expired == 0) {
+                return;
+            }
+            amount = Long.toString(expired);
+        } catch (GrapeException uncounted) {
+            // The restored strict mode may forbid the count, which must not fail the restore.
+            amount = "any";
+        }
+        listener.onWarning("expiry will delete " + amount + " of the " + entry.points() + " restored points of '"
+                + entry.definition().name() + "' whose time in '" + field
+                + "' has passed; to keep them, restore a backup with --no-expiry");
     }
 
     private void dropIfPresent(CollectionInfo collection) {

@@ -127,7 +127,9 @@ public final class CatalogClient {
                     "'" + name + "' is an alias; delete the alias, or drop collection '" + info.name()
                             + "' by its own name");
         }
-        commit(router.request().dropCollection(info, isPermanent || isEmpty(info)), () -> awaitPropagation(name));
+        commit(
+                router.request().dropCollection(info, isPermanent || isEmpty(info) || Names.isStaging(name)),
+                () -> awaitPropagation(name));
     }
 
     /** An empty collection is not kept, or recreating a collection twice would hide the one that has the points. */
@@ -156,12 +158,12 @@ public final class CatalogClient {
         return commit(router.request().undropCollection(dropped.getFirst(), newName), () -> get(newName));
     }
 
-    /** Removes the dropped collections of a name for good, and returns their number. */
-    public int removeDropped(String name) {
+    /** Removes the dropped collections of a name for good, and returns their ids. One that is undropped meanwhile stays. */
+    List<Integer> removeDropped(String name) {
         Names.checkCollection(name);
         List<CollectionInfo> dropped = listDropped(name);
         dropped.forEach(info -> commit(router.request().dropCollection(info, true), () -> awaitPropagation(name)));
-        return dropped.size();
+        return dropped.stream().map(CollectionInfo::id).toList();
     }
 
     public CollectionInfo rename(CollectionInfo info, String name) {

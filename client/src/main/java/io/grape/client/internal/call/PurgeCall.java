@@ -10,6 +10,7 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PurgeReplyDecoder;
+import io.grape.model.schema.Names;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 
 /** Polls every node until it has erased a collection's deleted data or has stopped making progress. Blocks; used once. */
@@ -49,8 +51,16 @@ public final class PurgeCall {
     /** Implements {@code ClusterAdmin.purge}. */
     public static PurgeResult run(RequestRouter router, CatalogClient catalog, String name) {
 
-        int removed = catalog.removeDropped(name);
         Optional<CollectionInfo> live = catalog.find(name);
+        String ownName = live.map(CollectionInfo::name).orElse(name);
+        List<Integer> removedIds = Stream.of(name, ownName)
+                .distinct()
+                .flatMap(each -> catalog.removeDropped(each).stream())
+                .toList();
+        List<String> copies = catalog.list().stream()
+                .filter(info -> removedIds.contains(info.id()) || Names.isStaging(info.name()))
+                .map(CollectionInfo::name)
+                .toList();
         // A linearizable read of all groups gives the positions that include every acknowledged write.
         Map<Integer, Long> indexes = router.await(
                 router.request().listCollections(name),
@@ -58,7 +68,14 @@ public final class PurgeCall {
                         positions.stream().collect(Collectors.toMap(Position::groupId, Position::index, Math::max)));
         int collectionId = live.map(CollectionInfo::id).orElse(PurgeRequest.NO_COLLECTION);
         var request = new PurgeRequest(new SecureRandom().nextLong(), collectionId, indexes, name);
-        return new PurgeResult(live.isPresent(), removed, new PurgeCall(router, request).awaitNodes());
+        List<Integer> nodeIds = new PurgeCall(router, request).awaitNodes();
+        if (!copies.isEmpty()) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "the purge of '" + name + "' is incomplete: the collections " + copies
+                            + " come from a restore or an undrop, and may hold its data. Let the restore finish or drop them permanently, and purge again");
+        }
+        return new PurgeResult(live.isPresent(), removedIds.size(), nodeIds);
     }
 
     private List<Integer> awaitNodes() {

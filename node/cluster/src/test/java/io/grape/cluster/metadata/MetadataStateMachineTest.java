@@ -35,7 +35,7 @@ class MetadataStateMachineTest {
             var sample = new StateSample();
             assertThat(replica.sample(sample)).isTrue();
             assertThat(sample.hash()).isEqualTo(4353028826784543890L);
-            assertThat(Arrays.hashCode(replica.save())).isEqualTo(1314882617);
+            assertThat(Arrays.hashCode(replica.save())).isEqualTo(1557116048);
             assertThat(replica.stores().byId()).isEmpty();
         }
     }

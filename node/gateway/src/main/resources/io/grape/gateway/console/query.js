@@ -19,7 +19,7 @@ function planTable(plans) {
 /** Returns the card, a function that repeats the last query and, if there are vectors, one that searches near a point. */
 export function queryEditor(path, vectors, { open, allowed }, pageSignal) {
   const requestText = (request) => JSON.stringify({ ...request, limit: allowed(10), with_payload: true }, null, 2);
-  const keepsFilter = h('input', { type: 'checkbox', onchange: () => lastSearch && searchNear(...lastSearch) });
+  const keepsFilter = h('input', { type: 'checkbox' });
   const output = h('div');
   const present = presenter(output, pageSignal);
   const using = h('select', {}, vectors.map(({ name }) => h('option', { value: name }, vectorName(name))));
@@ -27,7 +27,6 @@ export function queryEditor(path, vectors, { open, allowed }, pageSignal) {
     requestText({ query: { sample: 'random' } }));
   const findSimilar = vectors.length > 0 && searchNear;
   let submitted;
-  let lastSearch;
 
   function submit() {
     submitted = text.value;
@@ -51,7 +50,6 @@ export function queryEditor(path, vectors, { open, allowed }, pageSignal) {
   }
 
   async function searchNear(point, listFilter) {
-    lastSearch = [point, listFilter];
     const filter = keepsFilter.checked ? listFilter : undefined;
     text.value = requestText({ query: point.id, using: using.value || undefined, filter, shard_key: point.shard_key });
     text.focus({ preventScroll: true });

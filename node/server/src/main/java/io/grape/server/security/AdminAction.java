@@ -148,7 +148,7 @@ public record AdminAction(long correlationId, Operation operation, String target
     private static @Nullable String deletedPart(Update update) {
         return switch (update) {
             case Update.Delete _ -> "points";
-            case Update.DeletePayload _, Update.ClearPayload _ -> "payloads";
+            case Update.DeletePayload _, Update.ClearPayload _, Update.OverwritePayload _ -> "payloads";
             case Update.DeleteVectors _ -> "vectors";
             case Update.KeyChange.DELETE, Update.KeyChange.SHRINK -> "shard key";
             default -> null;

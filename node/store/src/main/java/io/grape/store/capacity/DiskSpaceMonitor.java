@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -30,6 +31,7 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
     private final LongSupplier freeInodesProbe;
     private final long reservedBytes;
     private final NanoClock clock;
+    private final AtomicLong refusedCompactionBytes = new AtomicLong();
     private volatile long lastPollNs;
     private volatile long freeBytes = Long.MAX_VALUE;
     private volatile long freeInodes = Long.MAX_VALUE;
@@ -90,7 +92,16 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
 
     /** Returns whether a compaction may write the bytes. It also runs below the threshold, because it frees space. */
     public boolean fitsCompaction(long bytes) {
-        return bytes <= 0 || freeBytes >= reservedBytes / 2 + bytes;
+        boolean fits = bytes <= 0 || freeBytes >= reservedBytes / 2 + bytes;
+        if (!fits) {
+            refusedCompactionBytes.set(bytes);
+        }
+        return fits;
+    }
+
+    /** Returns the size of the last compaction that did not fit since the previous call, or 0. */
+    public long takeRefusedCompactionBytes() {
+        return refusedCompactionBytes.getAndSet(0);
     }
 
     /** Completes an error message whose subject needs bytes that do not {@linkplain #fits fit}. */

@@ -151,7 +151,7 @@ public final class CompactionScheduler {
         } catch (DamagedPointException damage) {
             // The store has recorded the point, and is not due again while that is damaged.
             Collection requested =
-                    request == null ? null : machine.stores().collections().live(request.collectionId());
+                    request == null ? null : machine.stores().collections().byId(request.collectionId());
             if (request != null && requested != null) {
                 request.outcome().completeExceptionally(DamagedPoints.error(requested, damage));
             }
@@ -198,7 +198,7 @@ public final class CompactionScheduler {
         }
         request = machine.stores().compactionRequests().next();
         Collection collection =
-                request == null ? null : machine.stores().collections().live(request.collectionId());
+                request == null ? null : machine.stores().collections().byId(request.collectionId());
         if (collection != null) {
             MappedStore mapped = MappedStore.of(collection.store());
             releaseJournalSpace.run();
@@ -274,8 +274,10 @@ public final class CompactionScheduler {
     }
 
     private int advance(Job job, long nowNs) {
-        Collection collection = machine.stores().collections().live(job.collectionId());
+        Collection collection = machine.stores().collections().byId(job.collectionId());
+        // A requested compaction continues after a drop, because its client relies on the old files being gone.
         if (collection == null
+                || (collection.definition().isDropped() && request == null)
                 || !collection.store().equals(job.source())
                 || !job.target().points().damage().isEmpty()) {
             abort();

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.sbe.EntryType;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.store.apply.DataStateMachine;
 import io.grape.store.capacity.ClientPressure;
+import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.request.Requests;
+import io.grape.store.storage.CompactionRequests;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.testing.TestMachines;
 import io.grape.vectors.PointStore;
@@ -20,6 +23,7 @@ import io.grape.vectors.Searcher;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -119,6 +123,19 @@ class CompactionSchedulerTest {
         assertThat(compactions.directories()).containsExactly("1~" + WRITES);
         assertThat(storesClosed).isOne();
         reopenOriginal();
+    }
+
+    @Test
+    void keptCollectionIsCompactedOnlyOnRequest() {
+        var editor = new CatalogEditor(machine.catalog(), 2, 1);
+        editor.drop(1, new CollectionDefinition.Drop(Instant.EPOCH, Instant.EPOCH));
+        machine.setCatalog(editor.finish());
+        runCycles(CYCLES_PER_SECOND);
+        assertThat(store()).isSameAs(original);
+
+        machine.stores().compactionRequests().submit(1, 1, CompactionRequests.Mode.PURGE, 0);
+        runCycles(CYCLES_PER_SECOND);
+        assertThat(store().points().rowCount()).isEqualTo(POINTS);
     }
 
     @Test
