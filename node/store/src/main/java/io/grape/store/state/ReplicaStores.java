@@ -147,6 +147,7 @@ public final class ReplicaStores {
 
     /** Replaces a collection's store with one that holds the same points, and discards the old one. Call between entries. */
     public void replace(Collection collection, CollectionStore store) {
+        store.publish(); // Updates the size that other threads read.
         publish(collections.with(collection.withStore(store)), List.of(collection));
     }
 

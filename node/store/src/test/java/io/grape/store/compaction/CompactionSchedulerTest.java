@@ -135,6 +135,7 @@ class CompactionSchedulerTest {
 
         machine.stores().compactionRequests().submit(1, 1, CompactionRequests.Mode.PURGE, 0);
         runCycles(CYCLES_PER_SECOND);
+        assertThat(store().liveBytes()).isPositive();
         assertThat(store().points().rowCount()).isEqualTo(POINTS);
     }
 
@@ -275,7 +276,7 @@ class CompactionSchedulerTest {
     }
 
     private MappedStore store() {
-        return (MappedStore) machine.catalog().byName("points").store();
+        return (MappedStore) machine.catalog().byId(1).store();
     }
 
     /** Fails while the original store is open, because it holds the directory lock. */
