@@ -179,7 +179,7 @@ groups:
         annotations:
           summary: "No backup has succeeded in the last 26 hours"
           description: "Check the backup job, or schedule one."
-          runbook: docs/how-to/backup.md#schedule-backups
+          runbook: docs/how-to/backup.md#back-up-and-restore
       - alert: GrapeRepliesDropped
         expr: rate(grape_replies_dropped_total[5m]) > 10
         for: 5m

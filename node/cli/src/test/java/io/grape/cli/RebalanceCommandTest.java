@@ -123,7 +123,7 @@ class RebalanceCommandTest {
     }
 
     private void assertReportsOversizedKey(GrapeClient client) {
-        client.dropCollection("points");
+        client.dropCollectionPermanently("points");
         CollectionClient tenants = client.createCollection(
                 "tenants", CollectionSchema.of(1, Metric.DOT).sharding(Sharding.BY_KEY));
         tenants.createShardKey(ShardKey.of("acme"));

@@ -24,7 +24,9 @@ final class Runbook implements AutoCloseable {
             String line = lines.get(i);
             if (line.startsWith("```")) {
                 // Requests with placeholders cannot run as they are, so their comment names the test that sends them.
-                inBlock = line.equals("```sh") && !lines.get(i - 1).contains("Test sends these requests");
+                // Commands that install a scheduled job must never run on a developer's machine.
+                inBlock = line.equals("```sh")
+                        && !lines.get(i - 1).matches(".*(Test sends these requests|needs systemd or Kubernetes).*");
             } else if (inBlock) {
                 commands.add(line);
             } else if (line.startsWith("#") && line.indexOf(' ') <= heading.indexOf(' ')) {

@@ -157,13 +157,7 @@ public final class GoldenLog implements AutoCloseable {
                         .actions(text)
                         .limit();
             case "drop" -> copy(new Requests().drop(0, 0, Integer.parseInt(text)), buffer);
-            case "retain" ->
-                new DropCollectionEncoder()
-                        .wrapAndApplyHeader(buffer, 0, header)
-                        .collectionId(COLLECTION)
-                        .droppedAtMs(1)
-                        .retentionMs(Long.parseLong(text))
-                        .limit();
+            case "retain" -> retainingDrop(Long.parseLong(text), buffer);
             case "undrop" ->
                 new UndropCollectionEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)
@@ -191,6 +185,10 @@ public final class GoldenLog implements AutoCloseable {
             case "body" -> update(HexFormat.of().parseHex(text.replaceAll("#.*| ", "")), buffer);
             default -> throw new IllegalArgumentException(command);
         };
+        return withSequence(buffer, length);
+    }
+
+    private byte[] withSequence(ExpandableArrayBuffer buffer, int length) {
         if (new RequestView().tryWrap(buffer, 0, length)) {
             // All writes start with the same fields.
             new UpdateEncoder()
@@ -298,5 +296,14 @@ public final class GoldenLog implements AutoCloseable {
     @Override
     public void close() {
         replica.close();
+    }
+
+    private static int retainingDrop(long retentionMs, ExpandableArrayBuffer buffer) {
+        return new DropCollectionEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .collectionId(COLLECTION)
+                .droppedAtMs(1)
+                .retentionMs(retentionMs)
+                .limit();
     }
 }
