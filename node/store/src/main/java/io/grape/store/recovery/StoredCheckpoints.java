@@ -3,6 +3,7 @@ package io.grape.store.recovery;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.store.checkpoint.Checkpoint;
@@ -16,6 +17,7 @@ import io.grape.store.checkpoint.GroupDirectories;
 import io.grape.store.checkpoint.PlatformCheckpointFiles;
 import io.grape.store.checkpoint.StateCapture;
 import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.state.StateCodec;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
@@ -43,8 +45,8 @@ public final class StoredCheckpoints {
      * @param groupId group id
      * @param index last included log index
      * @param term term of that entry
-     * @param collections number of collections
-     * @param points number of live points
+     * @param collections number of collections that are not dropped
+     * @param points number of their live points
      * @param bytes total size of the store files
      */
     public record Summary(int groupId, long index, long term, int collections, long points, long bytes) {}
@@ -212,21 +214,23 @@ public final class StoredCheckpoints {
     }
 
     private static Summary summary(CheckpointManifest manifest) {
+        List<Integer> droppedIds = StateCodec.catalog(manifest.state()).changed().stream()
+                .filter(CollectionDefinition::isDropped)
+                .map(CollectionDefinition::id)
+                .toList();
+        int collections = 0;
         long points = 0;
         long bytes = 0;
         for (StoreSection store : manifest.stores()) {
-            points += store.manifest().liveCount();
+            if (!droppedIds.contains(store.collectionId())) {
+                collections++;
+                points += store.manifest().liveCount();
+            }
             StoreImage image = store.image(Path.of(""));
             for (int file = 0; file < image.fileCount(); file++) {
                 bytes += image.fileBytes(file);
             }
         }
-        return new Summary(
-                manifest.groupId(),
-                manifest.index(),
-                manifest.term(),
-                manifest.stores().size(),
-                points,
-                bytes);
+        return new Summary(manifest.groupId(), manifest.index(), manifest.term(), collections, points, bytes);
     }
 }
