@@ -3,6 +3,7 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.Repository;
+import io.grape.platform.testing.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -185,17 +186,24 @@ class LauncherTest {
                 .doesNotContain("AOT");
     }
 
-    @Test
-    void terminationDuringCacheCreationLeavesNoProcessOrFile() throws Exception {
-        stubRecorder("echo $$ > pid; kill $LAUNCHER; exec sleep 600");
+    /** In the second case, the recorder's parent exits without passing the signal on. */
+    @ParameterizedTest
+    @ValueSource(strings = {"kill $LAUNCHER", "kill -STOP $PPID; kill $LAUNCHER; kill -KILL $PPID"})
+    void terminationDuringCacheCreationLeavesNoProcessOrFile(String signals) throws Exception {
+        stubRecorder("echo $$ > pid; " + signals + "; exec sleep 600");
         String script = "export LAUNCHER=$$; exec \"$0\" serve";
         Outcome outcome =
                 execute(List.of("sh", "-c", script, root.resolve("bin/grape").toString()), directory);
 
         assertThat(outcome.exitCode()).isEqualTo(143);
-        assertThat(ProcessHandle.of(Long.parseLong(
-                        Files.readString(directory.resolve("pid")).strip())))
-                .isEmpty();
+        long recorder =
+                Long.parseLong(Files.readString(directory.resolve("pid")).strip());
+        // An orphan that has exited keeps its pid, but not its command, until init reaps it.
+        Wait.until(
+                "the recorder exits",
+                () -> ProcessHandle.of(recorder)
+                        .flatMap(process -> process.info().command())
+                        .isEmpty());
         assertThat(root.resolve("cache")).isEmptyDirectory();
     }
 
