@@ -52,6 +52,7 @@ public final class CatalogEditor {
     private final Set<Integer> unchanged = new TreeSet<>();
     private final Map<Integer, Integer> encodedBytes = new HashMap<>();
     private final SequencedSet<Integer> droppedIds = new LinkedHashSet<>();
+    private final Set<Integer> evictedIds = new TreeSet<>();
     private int nextCollectionId;
     private int result = 1;
 
@@ -250,11 +251,20 @@ public final class CatalogEditor {
             return null;
         }
         while (!droppedIds.isEmpty() && exceedsLimit()) {
+            evictedIds.add(droppedIds.getFirst());
             remove(droppedIds.getFirst());
         }
         checkSize("all collection definitions", totalBytes(), MAX_CATALOG_BYTES);
         CatalogCost.checkValues(base, entry());
         return entry();
+    }
+
+    /** Returns the names of the dropped collections that {@link #finish} removed to make room. */
+    public List<String> evictedNames() {
+        return base.all().stream()
+                .filter(collection -> evictedIds.contains(collection.id()))
+                .map(CollectionDescriptor::name)
+                .toList();
     }
 
     private boolean exceedsLimit() {

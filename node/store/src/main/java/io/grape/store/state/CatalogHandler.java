@@ -19,6 +19,7 @@ import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
+import io.grape.query.trace.PlanText;
 import io.grape.store.catalog.CatalogCost;
 import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.catalog.CatalogEntry;
@@ -29,6 +30,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -36,6 +39,8 @@ import tools.jackson.databind.node.ObjectNode;
  * applied, so that a retry of a successful request receives its recorded outcome.
  */
 final class CatalogHandler implements WriteHandler<StateMachine> {
+    private static final Logger LOG = LoggerFactory.getLogger(CatalogHandler.class);
+
     static final List<Operation> OPERATIONS = List.of(
             Operation.CREATE_COLLECTION,
             Operation.DROP_COLLECTION,
@@ -113,6 +118,11 @@ final class CatalogHandler implements WriteHandler<StateMachine> {
         }
         if (entry != null) {
             state.setCatalog(entry);
+        }
+        for (String name : editor.evictedNames()) {
+            LOG.info(
+                    "Removing a dropped collection: name={} reason=\"the limit on their number or on the size of definitions is reached\"",
+                    PlanText.name(name));
         }
         outcome.finish(editor.result());
         outcome.effects().record(index, entry != null);

@@ -9,6 +9,7 @@ import io.grape.model.schema.CollectionDefinition.Drop;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ class DroppedCollectionsTest {
     private static final CollectionSchema SCHEMA = CollectionSchema.of(1, Metric.DOT);
     private static final int MAX_COLLECTIONS = 2;
 
+    private final List<String> evicted = new ArrayList<>();
     private Catalog<CollectionDescriptor> catalog = Catalog.empty();
 
     @Test
@@ -34,6 +36,7 @@ class DroppedCollectionsTest {
                 .hasSize(16)
                 .startsWith("c1")
                 .endsWith("first");
+        assertThat(evicted).containsExactly("c0");
         assertThat(catalog.dropped().getLast().definition().drop()).isEqualTo(PERIOD);
     }
 
@@ -89,6 +92,7 @@ class DroppedCollectionsTest {
         var editor = new CatalogEditor(catalog, catalog.revision() + 1, MAX_COLLECTIONS);
         change.accept(editor);
         CatalogEntry entry = editor.finish();
+        evicted.addAll(editor.evictedNames());
         if (entry != null) {
             catalog = catalog.apply(entry, CollectionDescriptor::new);
         }
