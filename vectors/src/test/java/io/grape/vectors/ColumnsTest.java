@@ -109,6 +109,7 @@ class ColumnsTest {
     /** The files are small, so some values are read in place and others span two files. */
     @ParameterizedTest
     @EnumSource(Metric.class)
+    @Tag("extended")
     void maxSimMatchesTheReferenceForEveryDatatypeAndPadding(Metric metric) {
         List<Column> columns = new ArrayList<>();
         for (Datatype datatype : Datatype.values()) {

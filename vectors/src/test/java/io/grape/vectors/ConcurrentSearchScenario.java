@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class ConcurrentSearchScenario {
     Path directory;
 
     @Test
+    @Tag("extended")
     void everySearchReturnsEachPermanentPointOnceWithCorrectScore() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));

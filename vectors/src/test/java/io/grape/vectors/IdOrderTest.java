@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class IdOrderTest {
     }
 
     @Test
+    @Tag("extended")
     void pageCostsLittleOnceRunsAreBuiltDespiteCancellation(@TempDir Path directory) {
         long[] ids = new Random(1).longs(ROWS, 0, Long.MAX_VALUE).toArray();
         PointStoreConfig config =

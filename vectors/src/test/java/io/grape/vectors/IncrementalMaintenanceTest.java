@@ -187,6 +187,7 @@ class IncrementalMaintenanceTest {
     }
 
     @Test
+    @Tag("extended")
     void crashDuringTheRemapLeavesNoPartialGraph() {
         compactWithSteps(180);
         store.points().checkpoint(1);

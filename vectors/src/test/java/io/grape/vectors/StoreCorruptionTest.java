@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class StoreCorruptionTest {
     private final Random random = new Random(1);
 
     @Test
+    @Tag("extended")
     void bitFlipInAnyWordIsDetectedOrHarmless() throws IOException {
         try (PointStore store = PointStore.open(TestRows.config(directory, COLUMNS))) {
             populate(store);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class ToleratedDamageTest {
     private final Random random = new Random(1);
 
     @Test
+    @Tag("extended")
     void bitFlipInAnyWordOfValueFilesCostsAtMostOnePoint() throws IOException {
         Path source = directory.resolve("source");
         StoreImage image;

@@ -48,6 +48,7 @@ class UpdateBatchesTest {
     /** Also fails if a constructor checks a value without consulting {@link Validation}. */
     @Test
     @Tag("fuzz")
+    @Tag("extended")
     void applyReadsWhatTheLeaderAcceptedAndChecksOnlyStructure() {
         for (int i = 0; i < scaled(10_000); i++) {
             byte[] body = UpdateBatches.encode(updates.batch());

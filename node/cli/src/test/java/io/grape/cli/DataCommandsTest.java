@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the commands for schemas, reads and writes against one node. The collection {@code films} is read-only. */
+@Tag("extended")
 class DataCommandsTest {
     private static final String SMALL_UUID = "00000000-0000-0000-0000-000000000001";
     private static final Pattern WORD = Pattern.compile("`([^`]*)`|\\S+");
@@ -172,7 +173,6 @@ class DataCommandsTest {
     }
 
     @Test
-    @Tag("extended")
     void ingestLoadsFilterablePayloadsUuidsAndLargestDimension() throws IOException {
         String vector = "'vector':[" + "1,".repeat(65_535) + "1]";
         Path rows = file(
@@ -195,7 +195,6 @@ class DataCommandsTest {
     }
 
     @Test
-    @Tag("extended")
     void recallRecommendsCommandThatSetsDefaultEf() {
         load("random", 2500, 96);
         JsonNode report = json("collection recall random --samples 40 --ef 300,200,10 --target 0.9");
@@ -248,7 +247,6 @@ class DataCommandsTest {
     }
 
     @Test
-    @Tag("extended")
     void commandsStayWithinTheirShardKey() {
         assertThat(run("collection create tenants --dimension 1 --metric dot --sharding custom"))
                 .contains("sharding    custom");
@@ -275,7 +273,6 @@ class DataCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"parquet", "jsonl"})
-    @Tag("extended")
     void exportAndImportPreserveShardKeys(String format) throws IOException {
         StringBuilder rows = new StringBuilder();
         for (String key : List.of("1", "'1'", "'\\'1\\''", "''", "'[1]'", "'acme'", "18446744073709551615")) {
@@ -311,7 +308,6 @@ class DataCommandsTest {
     }
 
     @Test
-    @Tag("extended")
     void generatedIdsReplaceOnlyTheSameRowsOfTheSameKey() throws IOException {
         String first = "ingest -c generated --create " + file("first.jsonl", "[1,0]\n[0,1]\n");
         String second = "ingest -c generated " + file("second.jsonl", "[1,0]\n[1,1]\n");

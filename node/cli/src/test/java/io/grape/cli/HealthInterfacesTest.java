@@ -18,12 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the CLI, REST and the metrics agree about a node that would reject writes. */
 @Timeout(300)
+@Tag("extended")
 class HealthInterfacesTest {
     private final int port = TestPorts.free();
     private final StringWriter out = new StringWriter();

@@ -35,10 +35,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls import, export, backup and restore as an application does: from another package, on an embedded node. */
+@Tag("extended")
 class LibrariesTest {
     private static final String FILMS = """
             {"id": 1, "vector": [1, 0], "year": 1979}

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Restores a backup and a collection snapshot of release 0.3.0. See the README beside them. */
 @Timeout(120)
+@Tag("extended")
 class RecordedBackupTest {
     private static final Path FIXTURE = Path.of("src/test/fixtures/backup-0.3.0");
     private static final String FILMS = "/collections/films";

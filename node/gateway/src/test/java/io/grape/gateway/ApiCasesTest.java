@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
@@ -28,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  *   <li>{@code poll_seconds}: if present, the step is repeated until it passes, within the deadline of {@link Wait}.
  * </ul>
  */
+@Tag("extended")
 class ApiCasesTest {
     private final TestCluster cluster = TestCluster.shared();
 

@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
 @Timeout(120)
+@Tag("extended")
 class CollectionSnapshotsTest {
     private final TestCluster cluster = TestCluster.shared();
     private final Path directory = cluster.host(0).snapshotDirectory();

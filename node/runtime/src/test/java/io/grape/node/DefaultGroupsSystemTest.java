@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Small clusters whose number of data groups is not configured. */
+@Tag("extended")
 class DefaultGroupsSystemTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int READS = 90;
@@ -50,7 +51,6 @@ class DefaultGroupsSystemTest {
     }
 
     @Test
-    @Tag("extended")
     void loweringTheReplicationFactorBelowTheNodeCountAddsGroups() {
         try (TestNodes nodes = start(2)) {
             try (GrapeClient client = nodes.connect(TIMEOUT)) {

@@ -505,6 +505,7 @@ class QuerySystemTest {
     }
 
     @Test
+    @Tag("extended")
     void groupedQueryWithoutAnIndexMakesAtMostTwoPassesOverThePayloads() {
         // This query scores no vectors, so every row that it reads is a payload.
         QueryRequest byId = QueryRequest.of(new Query.IdOrder()).limit(6);

@@ -47,6 +47,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("extended")
     void groupRecoversIfItsLeaderCrashesWhileARecreatedReplicaIsBeingAdded() {
         assertThat(run("--seeds", "1", "--from", "1025818", "--keep-going"))
                 .as(out::toString)

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("extended")
 class GrpcLimitsTest {
     private static final int MAX_BODY_BYTES = 100_000;
 
@@ -42,7 +43,6 @@ class GrpcLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"identity", "gzip"})
-    @Tag("extended")
     void oversizedRequestsAreRejectedAndTheirMemoryIsReleased(String compression) {
         try (Gateway gateway = gateway(8, Duration.ofSeconds(30));
                 TextClient client = new TextClient(gateway)) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,6 +160,7 @@ class AutomaticIndexesTest {
     }
 
     @Test
+    @Tag("extended")
     void buildingLeavesOtherIndexesUsable() {
         fixture.define(IndexFixture.BASE_SCHEMA.withIndex("first", IndexType.BOOL));
         fixture.task.run();

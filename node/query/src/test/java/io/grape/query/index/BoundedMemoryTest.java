@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class BoundedMemoryTest {
     }
 
     @Test
+    @Tag("extended")
     void rowWithTooManyValuesIsMatchedFromItsPayload(@TempDir Path directory) throws IOException {
         List<Integer> numbers = IntStream.range(0, 70_000).boxed().toList();
         try (var fixture = new IndexFixture(

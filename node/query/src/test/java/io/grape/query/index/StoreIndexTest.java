@@ -91,6 +91,7 @@ class StoreIndexTest {
     }
 
     @Test
+    @Tag("extended")
     void crashJustAfterALongBuildKeepsTheIndex() {
         append(POINTS, IndexTask.BATCH_ROWS + 1);
         fixture.store.checkpoint(0);

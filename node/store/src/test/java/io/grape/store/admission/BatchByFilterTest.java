@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Batches in which many operations select their points by filter. */
+@Tag("extended")
 class BatchByFilterTest {
     private static final int IDS = 6;
 
     @Test
-    @Tag("extended")
     void oneOperationPerDocumentDoesNotTestEveryFilterOnEveryPoint(@TempDir Path directory) {
         int documents = 3_000;
         try (LeaderFixture leader = new LeaderFixture(directory)) {

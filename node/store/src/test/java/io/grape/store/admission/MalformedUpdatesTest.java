@@ -45,6 +45,7 @@ class MalformedUpdatesTest {
     /** Apply trusts the leader, so nothing that the leader accepts may make it throw. */
     @Test
     @Tag("fuzz")
+    @Tag("extended")
     void mutatedGoldenEntriesAreRefusedOrApplied(@TempDir Path directory) throws IOException {
         long seed = Long.getLong("grape.test.seed", 1);
         Random random = new Random(seed);
