@@ -19,7 +19,12 @@ public final class Points {
 
     /** Returns the payload of a point, about 35 bytes of JSON. */
     public static ObjectNode payload(long id) {
-        return Payloads.empty().put("title", title(id)).put("year", 1900 + Math.floorMod(id, 125));
+        return Payloads.empty().put("title", title(id)).put("year", year(id));
+    }
+
+    /** Returns the {@code year} in the payload of a point, which cycles from 1900 to 2024. */
+    public static int year(long id) {
+        return 1900 + Math.floorMod(id, 125);
     }
 
     /** Returns the {@code title} in the payload of a point. */

@@ -4,6 +4,7 @@ import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.CallbackFuture;
 import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CallbackClient;
 import io.grape.client.CollectionClient;
 import io.grape.client.bulk.PointBatch;
@@ -11,6 +12,8 @@ import io.grape.client.collection.CollectionInfo;
 import io.grape.client.collection.Consistency;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.IndexType;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,9 +23,12 @@ import java.util.Map;
 final class GrapeStore implements VectorStore {
     static final String COLLECTION = "points";
 
+    private static final Filter FILTER = Filter.field("year").lt(YEAR_LIMIT);
+
     private final BenchCluster cluster;
     private final VectorSet set;
     private final GrpcApi grpc;
+    private final RestApi rest;
     private CollectionClient collection;
 
     /** Creates the collection. The caller remains responsible for closing the cluster. */
@@ -31,6 +37,7 @@ final class GrapeStore implements VectorStore {
         this.set = set;
         this.collection = cluster.createCollection(COLLECTION, set).api();
         this.grpc = new GrpcApi(URI.create(cluster.processes().grpcUrl(1)));
+        this.rest = new RestApi(cluster.processes().httpUrl(1));
     }
 
     /** Replaces the collection with an empty one. */
@@ -46,15 +53,42 @@ final class GrapeStore implements VectorStore {
 
     @Override
     public Map<String, Api> apis() {
-        if (pids().size() > 1) {
-            return Map.of("Grape, " + pids().size() + " replicas", new CollectionApi());
-        }
         Map<String, Api> apis = new LinkedHashMap<>();
-        apis.put("Grape, one node", new CollectionApi());
-        apis.put("Grape, one node, callbacks", new CallbackApi());
-        apis.put("Grape, one node, gRPC", grpc);
-        apis.put("Grape, one node, REST", new RestApi(cluster.processes().httpUrl(1)));
+        apis.put(name(), new CollectionApi());
+        if (isSingleNode()) {
+            apis.put(name() + ", callbacks", new CallbackApi());
+            apis.put(name() + ", gRPC", grpc);
+            apis.put(name() + ", REST", rest);
+        }
         return apis;
+    }
+
+    /** The callback API has no filters. */
+    @Override
+    public Map<String, Search> prepareFilteredSearches() {
+        collection.createIndex("year", IndexType.INTEGER);
+        Await.until(
+                "the payload index",
+                BenchCluster.TIMEOUT,
+                () -> collection.describe().unindexedPayloads() == 0);
+        Map<String, Search> searches = new LinkedHashMap<>();
+        searches.put(
+                name(),
+                query ->
+                        Points.checkedIds(collection.query(Points.nearest(query).filter(FILTER))));
+        if (isSingleNode()) {
+            searches.put(name() + ", gRPC", grpc::searchFiltered);
+            searches.put(name() + ", REST", rest::searchFiltered);
+        }
+        return searches;
+    }
+
+    private boolean isSingleNode() {
+        return pids().size() == 1;
+    }
+
+    private String name() {
+        return isSingleNode() ? "Grape, one node" : "Grape, " + pids().size() + " replicas";
     }
 
     @Override

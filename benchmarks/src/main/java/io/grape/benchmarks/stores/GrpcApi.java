@@ -3,6 +3,7 @@ package io.grape.benchmarks.stores;
 import com.google.common.util.concurrent.Futures;
 import io.grape.benchmarks.harness.Points;
 import io.grape.model.Point;
+import io.qdrant.client.ConditionFactory;
 import io.qdrant.client.PointIdFactory;
 import io.qdrant.client.QdrantClient;
 import io.qdrant.client.QdrantGrpcClient;
@@ -10,6 +11,8 @@ import io.qdrant.client.QueryFactory;
 import io.qdrant.client.ValueFactory;
 import io.qdrant.client.VectorsFactory;
 import io.qdrant.client.WithPayloadSelectorFactory;
+import io.qdrant.client.grpc.Common.Filter;
+import io.qdrant.client.grpc.Common.Range;
 import io.qdrant.client.grpc.Points.PointStruct;
 import io.qdrant.client.grpc.Points.QueryPoints;
 import java.net.URI;
@@ -18,6 +21,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Calls Grape's gRPC API through Qdrant's Java client. */
 final class GrpcApi implements VectorStore.Api, AutoCloseable {
+    private static final Filter FILTER = Filter.newBuilder()
+            .addMust(ConditionFactory.range(
+                    "year", Range.newBuilder().setLt(VectorStore.YEAR_LIMIT).build()))
+            .build();
+
     private final QdrantClient client;
 
     GrpcApi(URI url) {
@@ -43,12 +51,22 @@ final class GrpcApi implements VectorStore.Api, AutoCloseable {
 
     @Override
     public int[] search(float[] query) {
-        QueryPoints request = QueryPoints.newBuilder()
+        return send(nearest(query).build());
+    }
+
+    int[] searchFiltered(float[] query) {
+        return send(nearest(query).setFilter(FILTER).build());
+    }
+
+    private static QueryPoints.Builder nearest(float[] query) {
+        return QueryPoints.newBuilder()
                 .setCollectionName(GrapeStore.COLLECTION)
                 .setQuery(QueryFactory.nearest(query))
                 .setLimit(Points.K)
-                .setWithPayload(WithPayloadSelectorFactory.enable(true))
-                .build();
+                .setWithPayload(WithPayloadSelectorFactory.enable(true));
+    }
+
+    private int[] send(QueryPoints request) {
         return Futures.getUnchecked(client.queryAsync(request)).stream()
                 .mapToInt(hit -> Points.checkedId(
                         hit.getId().getNum(), hit.getPayloadOrThrow("title").getStringValue()))

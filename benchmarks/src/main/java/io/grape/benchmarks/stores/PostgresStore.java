@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL with pgvector. By default, the HNSW index is created after the initial load, as pgvector recommends. */
 public final class PostgresStore implements VectorStore, VectorStore.Api, StreamingStore {
+    private static final String NAME = "PostgreSQL with pgvector";
     private static final String UPSERT = "INSERT INTO points VALUES (?, ?, ?::jsonb) ON CONFLICT (id)"
             + " DO UPDATE SET embedding = EXCLUDED.embedding, payload = EXCLUDED.payload";
 
@@ -123,7 +124,18 @@ public final class PostgresStore implements VectorStore, VectorStore.Api, Stream
 
     @Override
     public Map<String, Api> apis() {
-        return Map.of("PostgreSQL with pgvector", this);
+        return Map.of(NAME, this);
+    }
+
+    @Override
+    public Map<String, Search> prepareFilteredSearches() {
+        String year = "((payload->>'year')::int)";
+        execute("CREATE INDEX ON points (" + year + ")");
+        execute("ANALYZE points");
+        // Otherwise a search returns only the matches that are in its first candidate list.
+        execute("ALTER ROLE grape SET hnsw.iterative_scan = relaxed_order");
+        connections.close();
+        return Map.of(NAME, query -> searchWhere(year + " < " + YEAR_LIMIT, query));
     }
 
     @Override

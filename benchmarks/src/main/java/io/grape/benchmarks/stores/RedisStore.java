@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
@@ -19,6 +20,7 @@ import redis.clients.jedis.params.VSimParams;
 
 /** Redis with a vector set, whose attributes hold the payloads. Supports only cosine distance. */
 final class RedisStore implements VectorStore, VectorStore.Api, StreamingStore {
+    private static final String NAME = "Redis, a vector set";
     private static final String KEY = "points";
     private static final int TIMEOUT_MS = 600_000;
 
@@ -57,7 +59,13 @@ final class RedisStore implements VectorStore, VectorStore.Api, StreamingStore {
 
     @Override
     public Map<String, Api> apis() {
-        return Map.of("Redis, a vector set", this);
+        return Map.of(NAME, this);
+    }
+
+    /** Attributes have no index. The limit on filtered candidates is lifted, so that only {@code ef} decides recall. */
+    @Override
+    public Map<String, Search> prepareFilteredSearches() {
+        return Map.of(NAME, query -> search(query, new FilterParams().count(Points.K).ef(ef)));
     }
 
     /** Redis indexes each point before acknowledging it. */
@@ -96,7 +104,14 @@ final class RedisStore implements VectorStore, VectorStore.Api, StreamingStore {
 
     @Override
     public int[] search(float[] query) {
-        VSimParams options = new VSimParams().count(Points.K).ef(ef);
+        return search(query, options());
+    }
+
+    private VSimParams options() {
+        return new VSimParams().count(Points.K).ef(ef);
+    }
+
+    private int[] search(float[] query, VSimParams options) {
         return connections.call(jedis -> jedis.vsimWithScoresAndAttribs(KEY, query, options)).entrySet().stream()
                 .mapToInt(hit -> Points.checkedId(
                         Long.parseLong(hit.getKey()),
@@ -119,8 +134,7 @@ final class RedisStore implements VectorStore, VectorStore.Api, StreamingStore {
 
     @Override
     public int[] nearestIds(float[] query) {
-        VSimParams options = new VSimParams().count(Points.K).ef(ef);
-        return connections.call(jedis -> jedis.vsim(KEY, query, options)).stream()
+        return connections.call(jedis -> jedis.vsim(KEY, query, options())).stream()
                 .mapToInt(Integer::parseInt)
                 .toArray();
     }
@@ -134,5 +148,14 @@ final class RedisStore implements VectorStore, VectorStore.Api, StreamingStore {
     public void close() {
         connections.close();
         server.close();
+    }
+
+    /** Jedis misspells the option {@code FILTER-EF}, so its {@code filterEf} cannot be used. */
+    private static final class FilterParams extends VSimParams {
+        @Override
+        public void addParams(CommandArguments arguments) {
+            super.addParams(arguments);
+            arguments.addObjects("FILTER", ".year < " + YEAR_LIMIT, "FILTER-EF", Integer.MAX_VALUE);
+        }
     }
 }

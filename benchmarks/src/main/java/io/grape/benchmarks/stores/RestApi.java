@@ -9,6 +9,9 @@ import tools.jackson.databind.JsonNode;
 
 /** Calls Grape's REST API. */
 record RestApi(String url) implements VectorStore.Api {
+    private static final Map<String, ?> FILTER =
+            Map.of("must", Map.of("key", "year", "range", Map.of("lt", VectorStore.YEAR_LIMIT)));
+
     @Override
     public void upsert(List<Point> points) {
         call(
@@ -26,7 +29,15 @@ record RestApi(String url) implements VectorStore.Api {
 
     @Override
     public int[] search(float[] query) {
-        return call("POST", "/query", Map.of("query", query, "limit", Points.K, "with_payload", true))
+        return query(Map.of("query", query, "limit", Points.K, "with_payload", true));
+    }
+
+    int[] searchFiltered(float[] query) {
+        return query(Map.of("query", query, "limit", Points.K, "with_payload", true, "filter", FILTER));
+    }
+
+    private int[] query(Map<String, ?> request) {
+        return call("POST", "/query", request)
                 .required("points")
                 .valueStream()
                 .mapToInt(hit -> Points.checkedId(hit.required("id").longValue(), hit.path("payload")))

@@ -4,8 +4,10 @@ import io.grape.benchmarks.harness.BenchCluster;
 import io.grape.benchmarks.harness.BenchCollection;
 import io.grape.benchmarks.harness.ClusterBenchmark;
 import io.grape.benchmarks.harness.Datasets;
+import io.grape.benchmarks.harness.Points;
 import io.grape.benchmarks.harness.ProcStat;
 import io.grape.benchmarks.report.Report;
+import io.grape.benchmarks.stores.VectorStore.Search;
 import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.cli.OptionRules;
@@ -15,9 +17,11 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +32,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "stores",
         description = {
-            "Compares loading and search through Grape's APIs with Redis and pgvector, at equal recall.",
+            "Compares loading, search and filtered search through Grape's APIs with Redis and pgvector, at equal recall.",
             "PostgreSQL and Redis are skipped if they are not found."
         },
         footerHeading = "%nExamples:%n",
@@ -38,6 +42,9 @@ public final class StoresBenchmark extends ClusterBenchmark {
 
     /** The peers are compiled ahead of time, so only their Java clients need to warm up. */
     private static final int PEER_WARM_UP_DIVISOR = 10;
+
+    /** The unfiltered searches come first, and share most of their code with the filtered ones. */
+    private static final int FILTERED_WARM_UP_DIVISOR = 3;
 
     @Option(names = "--systems", split = ",", description = "Any of grape (one node), cluster, redis and postgres.")
     private List<Target> targets = List.of(Target.values());
@@ -70,7 +77,7 @@ public final class StoresBenchmark extends ClusterBenchmark {
     private Datasets datasets;
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-    private final List<StoreWorkload> workloads = new ArrayList<>();
+    private final Map<VectorStore, LoadWorkload> loads = new LinkedHashMap<>();
     /** Measurements that replace the points, and so follow the searches. */
     private final List<Runnable> reloads = new ArrayList<>();
 
@@ -106,13 +113,15 @@ public final class StoresBenchmark extends ClusterBenchmark {
                 .metadata("durability", "writes wait for fsync; with three replicas, on two nodes")
                 .metadata(
                         "writes",
-                        "batches of " + BenchCollection.BATCH_POINTS + " with payloads, " + StoreWorkload.IN_FLIGHT
+                        "batches of " + BenchCollection.BATCH_POINTS + " with payloads, " + LoadWorkload.IN_FLIGHT
                                 + " in flight")
                 .metadata(
                         "searches",
                         "k 10 with payloads; p50 us and server CPU one at a time; searches/s with "
-                                + StoreWorkload.IN_FLIGHT + " in flight")
+                                + SearchWorkload.IN_FLIGHT + " in flight")
                 .metadata("width", "smallest ef that reaches recall " + targetRecall);
+        Report filtered = new Report("The same searches with a filter")
+                .metadata("filter", "year < " + VectorStore.YEAR_LIMIT + ", which is independent of the vectors");
         try {
             for (Target target : noPeers ? List.of(Target.GRAPE, Target.CLUSTER) : targets) {
                 progress("Loading %s", target);
@@ -124,12 +133,16 @@ public final class StoresBenchmark extends ClusterBenchmark {
                     case POSTGRES -> preparePeer(target, peers.postgres(directory, set));
                 }
             }
-            measureSearches();
+            progress("Searching");
+            publish(measureSearches(VectorStore::apis, corpus, report, warmUpSearches), "stores-cpu");
+            loads.values().forEach(LoadWorkload::measureMemory);
+            measureFilteredSearches(filtered);
             reloads.forEach(Runnable::run);
         } finally {
             CloseHelper.closeAll(resources);
         }
         publish(report, "stores");
+        publish(filtered, "stores-filtered");
     }
 
     private <T extends AutoCloseable> T register(T resource) {
@@ -144,15 +157,15 @@ public final class StoresBenchmark extends ClusterBenchmark {
             measureIdle(cluster);
         }
         GrapeStore store = register(new GrapeStore(cluster, corpus.set()));
-        StoreWorkload workload = register(new StoreWorkload(store, corpus, report));
+        LoadWorkload workload = register(new LoadWorkload(store, corpus, report));
         workload.load(workload.names().getFirst(), corpus.rowCount());
         store.finishIndexing();
-        prepareSearches(workload, warmUpSearches);
+        loads.put(store, workload);
         reloads.add(() -> measureLoads(cluster, store, workload));
     }
 
     /** The APIs share most of the write path, so all of them run once before any is timed. */
-    private void measureLoads(BenchCluster cluster, GrapeStore store, StoreWorkload workload) {
+    private void measureLoads(BenchCluster cluster, GrapeStore store, LoadWorkload workload) {
         progress("Loading through each API");
         for (String name : workload.names()) {
             store.clear();
@@ -182,28 +195,38 @@ public final class StoresBenchmark extends ClusterBenchmark {
             report.metadata("left out: " + target, "not installed, or without support for this dataset's vectors");
             return;
         }
-        StoreWorkload workload = register(new StoreWorkload(register(store), corpus, report));
+        LoadWorkload workload = register(new LoadWorkload(register(store), corpus, report));
         workload.measureLoad(workload.names().getFirst());
-        prepareSearches(workload, Math.ceilDiv(warmUpSearches, PEER_WARM_UP_DIVISOR));
+        loads.put(store, workload);
     }
 
-    private void prepareSearches(StoreWorkload workload, int warmUp) {
-        workload.tune(targetRecall);
-        workload.warmUp(warmUp);
-        workloads.add(workload);
+    private void measureFilteredSearches(Report filtered) throws IOException {
+        progress("Searching with a filter");
+        measureSearches(
+                VectorStore::prepareFilteredSearches,
+                corpus.filteredBy(row -> Points.year(row) < VectorStore.YEAR_LIMIT),
+                filtered,
+                Math.ceilDiv(warmUpSearches, FILTERED_WARM_UP_DIVISOR));
     }
 
-    private void measureSearches() throws IOException {
-        progress("Searching");
+    /** Adds the measurements of one kind of search to {@code results}, and returns its CPU time by thread role. */
+    private Report measureSearches(
+            Function<VectorStore, Map<String, ? extends Search>> searches, Corpus truth, Report results, int warmUp) {
+        List<SearchWorkload> workloads = new ArrayList<>();
+        for (VectorStore store : loads.keySet()) {
+            SearchWorkload workload = new SearchWorkload(store, searches.apply(store), truth, results);
+            workload.tune(targetRecall);
+            workload.warmUp(store instanceof GrapeStore ? warmUp : Math.ceilDiv(warmUp, PEER_WARM_UP_DIVISOR));
+            workloads.add(workload);
+        }
         Report roles = new Report("CPU time of a search by thread role");
-        for (int round = 0; round < StoreWorkload.ROUNDS; round++) {
-            workloads.forEach(workload -> workload.measureLatency(seconds / StoreWorkload.ROUNDS, roles));
+        for (int round = 0; round < SearchWorkload.ROUNDS; round++) {
+            workloads.forEach(workload -> workload.measureLatency(seconds / SearchWorkload.ROUNDS, roles));
         }
         // Concurrency takes new paths through the server, whose compilation must not count as the CPU time of a search.
-        for (int round = 0; round < StoreWorkload.ROUNDS; round++) {
-            workloads.forEach(workload -> workload.measureThroughput(seconds / StoreWorkload.ROUNDS));
+        for (int round = 0; round < SearchWorkload.ROUNDS; round++) {
+            workloads.forEach(workload -> workload.measureThroughput(seconds / SearchWorkload.ROUNDS));
         }
-        workloads.forEach(StoreWorkload::measureMemory);
-        publish(roles, "stores-cpu");
+        return roles;
     }
 }

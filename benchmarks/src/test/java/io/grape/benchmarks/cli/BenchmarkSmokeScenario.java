@@ -152,6 +152,12 @@ class BenchmarkSmokeScenario {
                         .isPositive();
             }
         }
+        CommandResult filtered = result.from("The same searches with a filter");
+        for (String api : List.of("one node", "one node, gRPC", "one node, REST", "3 replicas")) {
+            assertThat(filtered.tableValue("Grape, " + api, "recall@10"))
+                    .as(api)
+                    .isGreaterThan(0.9);
+        }
         assertThat(result.tableValue("idle node", "resident MiB")).isPositive();
     }
 

@@ -73,6 +73,11 @@ record CommandResult(int exitCode, String output, Path reportDirectory) {
         return this;
     }
 
+    /** Returns this result without the output that precedes a report's title. */
+    CommandResult from(String title) {
+        return new CommandResult(exitCode, output.substring(output.indexOf("## " + title)), reportDirectory);
+    }
+
     /** Returns a value from the first printed table row that starts with {@code row} and has the given column. */
     double tableValue(String row, String column) {
         int columnIndex = -1;

@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.nio.file.Files;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** An open dataset: base vectors, queries and ground-truth neighbours. Thread-safe. */
@@ -15,11 +16,12 @@ public final class Corpus {
     private final float[][] queries;
     private final IntBuffer groundTruth;
 
-    private Corpus(VectorSet set, FloatRows rows, float[][] queries, IntBuffer groundTruth) {
+    private Corpus(VectorSet set, FloatRows rows, float[][] queries, byte[] groundTruth) {
         this.set = set;
         this.rows = rows;
         this.queries = queries;
-        this.groundTruth = groundTruth;
+        this.groundTruth =
+                ByteBuffer.wrap(groundTruth).order(ByteOrder.LITTLE_ENDIAN).asIntBuffer();
     }
 
     /**
@@ -33,10 +35,17 @@ public final class Corpus {
         for (int i = 0; i < queries.length; i++) {
             queryRows.read(i, queries[i]);
         }
-        IntBuffer groundTruth = ByteBuffer.wrap(Files.readAllBytes(set.groundTruthFile()))
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .asIntBuffer();
+        byte[] groundTruth = Files.readAllBytes(set.groundTruthFile());
         return new Corpus(set, FloatRows.map(set.baseFile(), set.dimension()), queries, groundTruth);
+    }
+
+    /**
+     * Returns a view for filtered searches, whose true neighbours are found among at least ten eligible rows.
+     *
+     * @throws IOException if the dataset's files cannot be read
+     */
+    public Corpus filteredBy(IntPredicate isEligible) throws IOException {
+        return new Corpus(set, rows, queries, GroundTruth.compute(set, isEligible));
     }
 
     /** Returns the dataset descriptor. */

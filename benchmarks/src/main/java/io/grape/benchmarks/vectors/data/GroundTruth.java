@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * Computes the exact nearest neighbours of all queries with Grape's distance kernel, and verifies a sample against a
@@ -22,10 +23,12 @@ final class GroundTruth {
     private final VectorSet set;
     private final FloatRows base;
     private final FloatRows queries;
+    private final IntPredicate isEligible;
     private final int stride;
 
-    private GroundTruth(VectorSet set) throws IOException {
+    private GroundTruth(VectorSet set, IntPredicate isEligible) throws IOException {
         this.set = set;
+        this.isEligible = isEligible;
         this.base = FloatRows.map(set.baseFile(), set.dimension());
         this.queries = FloatRows.map(set.queryFile(), set.dimension());
         this.stride = Kernels.strideBytes(set.dimension());
@@ -33,7 +36,12 @@ final class GroundTruth {
 
     /** Computes and writes the ground-truth file. */
     static void write(VectorSet set) throws IOException {
-        GroundTruth truth = new GroundTruth(set);
+        Files.write(set.groundTruthFile(), compute(set, _ -> true));
+    }
+
+    /** Returns the contents of a ground-truth file for a subset of the rows. */
+    static byte[] compute(VectorSet set, IntPredicate isEligible) throws IOException {
+        GroundTruth truth = new GroundTruth(set, isEligible);
         float[][] topDistances = new float[set.queries()][VectorSet.GROUND_TRUTH_K];
         int[][] nearest = new int[set.queries()][VectorSet.GROUND_TRUTH_K];
         truth.scan(topDistances, nearest);
@@ -47,7 +55,7 @@ final class GroundTruth {
                 bytes.putInt(row);
             }
         }
-        Files.write(set.groundTruthFile(), bytes.array());
+        return bytes.array();
     }
 
     private void scan(float[][] topDistances, int[][] nearest) {
@@ -84,10 +92,10 @@ final class GroundTruth {
         }
     }
 
-    private static void offerAll(float[] scores, int first, int count, float[] topDistances, int[] nearest) {
+    private void offerAll(float[] scores, int first, int count, float[] topDistances, int[] nearest) {
         int last = VectorSet.GROUND_TRUTH_K - 1;
         for (int i = 0; i < count; i++) {
-            if (scores[i] < topDistances[last]) {
+            if (scores[i] < topDistances[last] && isEligible.test(first + i)) {
                 int slot = last;
                 while (slot > 0 && scores[i] < topDistances[slot - 1]) {
                     topDistances[slot] = topDistances[slot - 1];
@@ -112,7 +120,7 @@ final class GroundTruth {
                 double difference = (double) queryVector[j] - row[j];
                 sum += set.metric() == Metric.DOT ? -(double) queryVector[j] * row[j] : difference * difference;
             }
-            distances[i] = sum;
+            distances[i] = isEligible.test(i) ? sum : Double.POSITIVE_INFINITY;
         }
         double[] sorted = distances.clone();
         Arrays.sort(sorted);

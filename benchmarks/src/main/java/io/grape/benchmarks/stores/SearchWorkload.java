@@ -1,71 +1,39 @@
 package io.grape.benchmarks.stores;
 
 import io.grape.benchmarks.harness.BackgroundTask;
-import io.grape.benchmarks.harness.BenchCollection;
 import io.grape.benchmarks.harness.Load;
 import io.grape.benchmarks.harness.Outcome;
 import io.grape.benchmarks.harness.Points;
-import io.grape.benchmarks.harness.ProcStat;
 import io.grape.benchmarks.harness.RoleCpu;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.stores.VectorStore.Api;
+import io.grape.benchmarks.stores.VectorStore.Search;
 import io.grape.benchmarks.vectors.data.Corpus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/** The measurements of one store, each of which adds columns to the rows of its APIs. Not thread-safe. */
-final class StoreWorkload implements AutoCloseable {
+/** Measures one kind of search in a loaded store. Each method adds columns to the rows of its APIs. Not thread-safe. */
+final class SearchWorkload {
     static final int IN_FLIGHT = 4;
 
     static final int ROUNDS = 3;
 
-    private final ExecutorService writers = Executors.newFixedThreadPool(IN_FLIGHT);
     private final VectorStore store;
-    private final Map<String, Api> apis;
+    private final Map<String, ? extends Search> apis;
     private final Corpus corpus;
     private final Report report;
 
-    StoreWorkload(VectorStore store, Corpus corpus, Report report) {
+    SearchWorkload(VectorStore store, Map<String, ? extends Search> apis, Corpus corpus, Report report) {
         this.store = store;
-        this.apis = store.apis();
+        this.apis = apis;
         this.corpus = corpus;
         this.report = report;
     }
 
-    /** Returns the row names of the APIs. */
-    List<String> names() {
-        return List.copyOf(apis.keySet());
-    }
-
-    /** Upserts the first rows of the dataset through an API, and returns the elapsed seconds. */
-    double load(String name, int rows) {
-        return Load.closed(IN_FLIGHT, batch -> upsert(apis.get(name), batch, rows))
-                .runRequests(Math.ceilDiv(rows, BenchCollection.BATCH_POINTS))
-                .requireSuccess()
-                .elapsedSeconds();
-    }
-
-    private CompletableFuture<?> upsert(Api api, long batch, long rows) {
-        return CompletableFuture.runAsync(() -> api.upsert(BenchCollection.batch(batch, rows, corpus::row)), writers);
-    }
-
-    /** Loads and indexes the dataset. The store must be empty. */
-    void measureLoad(String name) {
-        int rows = corpus.rowCount();
-        double seconds = load(name, rows);
-        report.row(name)
-                .higher("points/s", 0, rows / seconds)
-                .higher("points/s, including indexing", 0, rows / (seconds + store.finishIndexing()));
-    }
-
     /** Selects the {@code ef} for a recall, and records the recall that each API then reaches. */
     void tune(double targetRecall) {
-        String first = names().getFirst();
+        String first = apis.keySet().iterator().next();
         int ef = EfTuning.smallestEf(candidate -> {
             store.setEf(candidate);
             return corpus.recall(apis.get(first)::search) >= targetRecall;
@@ -107,12 +75,8 @@ final class StoreWorkload implements AutoCloseable {
         apis.forEach((name, api) -> report.round(name).higher("searches/s", 0, throughput(api, seconds)));
     }
 
-    void measureMemory() {
-        report.row(names().getFirst()).lower("MiB", 0, ProcStat.proportionalBytes(store.pids()) / ProcStat.MIB);
-    }
-
     /** Each client thread has its own loop, because a shared sender would add two hand-offs to every search. */
-    private double throughput(Api api, double seconds) {
+    private double throughput(Search api, double seconds) {
         List<BackgroundTask<Outcome>> clients = new ArrayList<>();
         for (int i = 0; i < IN_FLIGHT; i++) {
             int firstQuery = i * corpus.queryCount() / IN_FLIGHT;
@@ -124,15 +88,10 @@ final class StoreWorkload implements AutoCloseable {
                 .sum();
     }
 
-    private void search(Api api, long number) {
+    private void search(Search api, long number) {
         int hits = api.search(corpus.query(number)).length;
         if (hits != Points.K) {
             throw new IllegalStateException("a search returned " + hits + " points, expected " + Points.K);
         }
-    }
-
-    @Override
-    public void close() {
-        writers.close();
     }
 }
