@@ -65,7 +65,8 @@ final class RedisStore implements VectorStore, VectorStore.Api, StreamingStore {
     /** Attributes have no index. The limit on filtered candidates is lifted, so that only {@code ef} decides recall. */
     @Override
     public Map<String, Search> prepareFilteredSearches() {
-        return Map.of(NAME, query -> search(query, new FilterParams().count(Points.K).ef(ef)));
+        return Map.of(
+                NAME, query -> search(query, new FilterParams().count(Points.K).ef(ef)));
     }
 
     /** Redis indexes each point before acknowledging it. */
