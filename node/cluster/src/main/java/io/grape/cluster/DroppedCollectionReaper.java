@@ -1,5 +1,6 @@
 package io.grape.cluster;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RemoveDroppedEncoder;
@@ -156,9 +157,16 @@ public final class DroppedCollectionReaper implements Agent {
                 .sum();
     }
 
-    /** Returns more than write admission asks for, so that space is freed before a write is rejected. */
+    /**
+     * Returns more than write admission asks for, so that space is freed before a write is rejected. Files grow in large
+     * steps, so this must look at least as far ahead. The factor allows for points that are smaller in a request than stored.
+     */
     private long headroomBytes() {
-        long bytes = limits.inFlightBytes();
+        long incomingBytes = groups.dataGroups().stream()
+                .mapToLong(group -> group.data().shards().incomingBytes())
+                .max()
+                .orElse(0);
+        long bytes = 2 * (limits.inFlightBytes() + MessageLimits.MAX_ENTRY_BYTES) + incomingBytes;
         return bytes
                 + groups.dataGroups().stream()
                         .flatMap(group -> group.data().catalog().live().stream())

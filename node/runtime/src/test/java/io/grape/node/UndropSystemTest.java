@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Selector;
@@ -132,6 +134,43 @@ class UndropSystemTest {
                         1, config(Map.of("GRAPE_LIMITS_NODE_BUDGET_MIB", "64")).limits());
                 Wait.until("its removal", () -> client.listDroppedCollections().isEmpty());
             }
+        }
+    }
+
+    /** A file of the live collection doubles just when the next batch would reach the budget. */
+    @Test
+    void droppedCollectionsMakeRoomForLargeWrites() {
+        try (EmbeddedGrape grape =
+                start(Map.of("GRAPE_LIMITS_NODE_BUDGET_MIB", "300", "GRAPE_LIMITS_IN_FLIGHT_MIB", "16"))) {
+            GrapeClient client = grape.client();
+            for (String name : List.of("first", "second", "third")) {
+                loadDocuments(client, name, 10);
+                client.dropCollection(name);
+            }
+            loadDocuments(client, "live", 16);
+            assertThat(client.on("live").count().points()).isEqualTo(16_000);
+        }
+    }
+
+    /** Writes batches of 4 MB, and repeats those that arrive before a removal has freed their space. */
+    private static void loadDocuments(GrapeClient client, String name, int batches) {
+        CollectionClient collection = client.createCollection(name, 1, Metric.DOT);
+        Map<String, String> payload = Map.of("text", "x".repeat(4_000));
+        for (int batch = 0; batch < batches; batch++) {
+            List<Point> points = IntStream.range(batch * 1_000, (batch + 1) * 1_000)
+                    .mapToObj(id -> Point.of(id, new float[] {id}, payload))
+                    .toList();
+            Wait.until("space for batch " + batch + " of " + name, () -> fits(collection, points));
+        }
+    }
+
+    private static boolean fits(CollectionClient collection, List<Point> points) {
+        try {
+            collection.upsert(points);
+            return true;
+        } catch (GrapeException rejection) {
+            assertThat(rejection.code()).isEqualTo(ErrorCode.MEMORY_LIMIT);
+            return false;
         }
     }
 
