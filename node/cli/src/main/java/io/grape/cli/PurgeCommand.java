@@ -20,7 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
         footerHeading = "%nExamples:%n",
         footer = "  grape purge words")
 final class PurgeCommand extends ClientCommand {
-    private static final String NOTE = "Backups and collection snapshots are not changed, and may still hold the data.";
+    private static final String NOTE = "Backups and collection snapshots are not changed, and may still hold the data."
+            + " So may a node's memory and network buffers, until it restarts.";
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of a live or dropped collection")
     private String name = "";
@@ -46,7 +47,7 @@ final class PurgeCommand extends ClientCommand {
     private String summary(PurgeResult result) {
         if (!result.collectionExists() && result.removedCollections() == 0) {
             return "Warning: no live or dropped collection is named '" + name
-                    + "'; check the spelling. Only the remains of permanently dropped collections were erased, on nodes "
+                    + "'; check the spelling, unless it has already been removed. Only the remains of permanently dropped collections were erased, on nodes "
                     + result.nodeIds() + ".";
         }
         return "Purged " + name + " on nodes " + result.nodeIds() + ". Dropped collections removed: "

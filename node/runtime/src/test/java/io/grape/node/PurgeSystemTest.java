@@ -119,6 +119,18 @@ class PurgeSystemTest {
     }
 
     @Test
+    void namesADroppedCollectionThatHadTheAlias() throws IOException {
+        try (TestNodes nodes = start(1);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            create(client);
+            client.updateAliases(AliasAction.create("current", "notes"));
+            client.dropCollection("notes");
+            assertThatThrownBy(() -> client.admin().purge("current")).hasMessageContainingAll("incomplete", "[notes]");
+            assertThat(purge(client, "notes").removedCollections()).isOne();
+        }
+    }
+
+    @Test
     void namesABackupPinAndDamagedFilesUntilTheyAreGone() throws IOException {
         try (TestNodes nodes = start(1);
                 GrapeClient client = nodes.connect(TIMEOUT);

@@ -50,7 +50,6 @@ public final class PurgeCall {
 
     /** Implements {@code ClusterAdmin.purge}. */
     public static PurgeResult run(RequestRouter router, CatalogClient catalog, String name) {
-
         Optional<CollectionInfo> live = catalog.find(name);
         String ownName = live.map(CollectionInfo::name).orElse(name);
         List<Integer> removedIds = Stream.of(name, ownName)
@@ -59,6 +58,11 @@ public final class PurgeCall {
                 .toList();
         List<String> copies = catalog.list().stream()
                 .filter(info -> removedIds.contains(info.id()) || Names.isStaging(info.name()))
+                .map(CollectionInfo::name)
+                .toList();
+        // Their own names are unrelated, so removing them for good could surprise the caller.
+        List<String> formerTargets = catalog.listDropped("").stream()
+                .filter(info -> info.definition().aliases().contains(name))
                 .map(CollectionInfo::name)
                 .toList();
         // A linearizable read of all groups gives the positions that include every acknowledged write.
@@ -74,6 +78,12 @@ public final class PurgeCall {
                     ErrorCode.COLLECTION_EXISTS,
                     "the purge of '" + name + "' is incomplete: the collections " + copies
                             + " come from a restore or an undrop, and may hold its data. Let the restore finish or drop them permanently, and purge again");
+        }
+        if (!formerTargets.isEmpty()) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "the purge of '" + name + "' is incomplete: that was an alias of the dropped collections "
+                            + formerTargets + ", which still hold their data. Purge them by their own names");
         }
         return new PurgeResult(live.isPresent(), removedIds.size(), nodeIds);
     }
