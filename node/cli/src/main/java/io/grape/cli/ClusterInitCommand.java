@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,18 +45,28 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape cluster init cluster --hosts db1,db2,db3",
-            "  grape cluster init trial --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --data data"
+            "  grape cluster init trial --hosts 127.0.0.1,127.0.0.2,127.0.0.3"
         })
 final class ClusterInitCommand extends BaseCommand implements Callable<Integer> {
     /** The last label is not a number, which excludes mistyped IP addresses. */
     private static final Pattern HOST_NAME = Pattern.compile(
             "(?=.{1,253}$)([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\\.)*(?!\\d+$)[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
+    /** Characters that need no quoting in a unit file or a shell. */
+    private static final Pattern DATA_PATH = Pattern.compile("[\\w./+@][\\w./+@-]*");
+
+    /** The unit has systemd create this directory. */
+    private static final Path STATE_DIRECTORY = Path.of("/var/lib/grape");
+
+    private static final Path CONFIG_DIRECTORY = Path.of("/etc/grape");
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
+
     private static final String UNIT = """
             [Unit]
             Description=Grape vector database
             Wants=network-online.target
             After=network-online.target
+            RequiresMountsFor=%1$s
 
             [Service]
             User=grape
@@ -73,7 +84,8 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
             UMask=0077
             NoNewPrivileges=true
             ProtectSystem=full
-
+            ReadWritePaths=%1$s
+            %2$s
             [Install]
             WantedBy=multi-user.target
             """;
@@ -92,8 +104,9 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Data directory, absolute or relative to a node's directory. Default: ${DEFAULT-VALUE}")
-    private String dataDirectory = "/var/lib/grape";
+            description = "Data directory, absolute or relative to a node's directory. Default: /var/lib/grape, "
+                    + "or data if the nodes share a machine")
+    private @Nullable String dataArgument;
 
     @Option(names = "--port", paramLabel = "PORT", description = "UDP port. Default: ${DEFAULT-VALUE}")
     private int port = NodeConfig.DEFAULT_PORT;
@@ -142,9 +155,11 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
     public Integer call() throws IOException {
         List<Host> hosts = hostArguments.stream().map(Host::parse).toList();
         validate(hosts);
+        boolean sharesMachine = hosts.size() > 1 && hosts.stream().allMatch(Host::isLoopback);
+        Path data = dataDirectory(sharesMachine);
         Files.createDirectories(directory);
         try {
-            write(hosts);
+            write(hosts, data, sharesMachine);
         } catch (IOException | RuntimeException ex) {
             try (Stream<Path> written = Files.list(directory)) {
                 written.forEach(file -> IoUtil.delete(file.toFile(), true));
@@ -158,15 +173,46 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                   useradd --system --user-group grape
                   install -m 644 /etc/grape/grape.service /etc/systemd/system
                   chown -R grape: /etc/grape
-                  systemctl enable --now grape
+                %4$s  systemctl enable --now grape
                 When all nodes have started, REST is at https://%2$s. Check the cluster:
                   grape status -e %3$s --tls-ca %1$s/ca.pem --api-key-file %1$s/admin.key
                 """,
                         directory,
                         hosts.getFirst().withPort(httpPort),
-                        hosts.getFirst().withPort(port))
+                        hosts.getFirst().withPort(port),
+                        data.equals(STATE_DIRECTORY) ? "" : "  install -d -o grape -m 700 " + installed(data) + "\n")
                 .flush();
         return ExitCode.OK;
+    }
+
+    private Path dataDirectory(boolean sharesMachine) {
+        if (dataArgument == null) {
+            return sharesMachine ? Path.of("data") : STATE_DIRECTORY;
+        }
+        if (!DATA_PATH.matcher(dataArgument).matches()) {
+            throw new ArgumentException(
+                    "--data: '" + dataArgument + "' must be a path of letters, digits and the characters _./+@-");
+        }
+        Path data = Path.of(dataArgument).normalize();
+        if (sharesMachine && (data.isAbsolute() || data.startsWith(".."))) {
+            throw new ArgumentException(
+                    "--data: the nodes share a machine, so all would use " + data + "; give a name such as data");
+        }
+        if (CONFIG_DIRECTORY.startsWith(installed(data))) {
+            throw new ArgumentException(
+                    "--data: '" + dataArgument + "' contains the node's configuration; give a directory of its own");
+        }
+        return data;
+    }
+
+    /** Returns where a path of the configuration leads once the files have been copied to their host. */
+    private static Path installed(Path path) {
+        return CONFIG_DIRECTORY.resolve(path).normalize();
+    }
+
+    private String unit(Path data) {
+        boolean isPrivileged = Math.min(port, Math.min(httpPort, grpcPort)) < FIRST_UNPRIVILEGED_PORT;
+        return UNIT.formatted(installed(data), isPrivileged ? "AmbientCapabilities=CAP_NET_BIND_SERVICE\n" : "");
     }
 
     private void validate(List<Host> hosts) throws IOException {
@@ -195,6 +241,9 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                     "--port, --http-port and --grpc-port must be 1 to 65535, and the last two must differ, but are "
                             + ports);
         }
+        if (Files.isRegularFile(directory)) {
+            throw new ArgumentException(directory.toAbsolutePath() + " is a file; choose a new directory");
+        }
         if (Files.exists(directory)) {
             try (Stream<Path> files = Files.list(directory)) {
                 if (files.findAny().isPresent()) {
@@ -205,11 +254,10 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
         }
     }
 
-    private void write(List<Host> hosts) throws IOException {
+    private void write(List<Host> hosts, Path data, boolean sharesMachine) throws IOException {
         ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, Principal.UNSCOPED, new SecureRandom());
         Files.writeString(Files.createFile(directory.resolve("admin.key"), mode("rw-------")), admin.token() + "\n");
         KeyFile.write(directory.resolve("keys.yaml"), List.of(admin.key()));
-        boolean sharesMachine = hosts.size() > 1 && hosts.stream().allMatch(Host::isLoopback);
         for (int nodeId = 1; nodeId <= hosts.size(); nodeId++) {
             String host = hosts.get(nodeId - 1).name();
             TlsFiles tls = DevelopmentCa.issue(directory, "node-" + nodeId, List.of(host));
@@ -218,14 +266,15 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
             Files.move(Objects.requireNonNull(tls.certificate()), node.resolve("node.pem"));
             Files.move(Objects.requireNonNull(tls.key()), node.resolve("node.key"));
             KeyFile.write(node.resolve("keys.yaml"), List.of(admin.key()));
-            Files.writeString(node.resolve("grape.service"), UNIT);
-            Path file = Files.writeString(node.resolve("grape.yaml"), configuration(hosts, nodeId, sharesMachine));
+            Files.writeString(node.resolve("grape.service"), unit(data));
+            Path file =
+                    Files.writeString(node.resolve("grape.yaml"), configuration(hosts, nodeId, data, sharesMachine));
             // Reports now what the node would reject.
             NodeConfigFile.load(file, Map.of());
         }
     }
 
-    private String configuration(List<Host> hosts, int nodeId, boolean sharesMachine) {
+    private String configuration(List<Host> hosts, int nodeId, Path data, boolean sharesMachine) {
         String members = IntStream.range(0, hosts.size())
                 .mapToObj(i -> "    - {id: %s, endpoint: \"%s\"}"
                         .formatted(i + 1, hosts.get(i).withPort(port)))
@@ -255,7 +304,7 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
                 """.formatted(
                         nodeId,
                         members,
-                        ConfigPrinter.formatValue(dataDirectory),
+                        ConfigPrinter.formatValue(data.toString()),
                         bindsAll ? "aeron:\n  bind: \"0.0.0.0:" + port + "\"\n" : "",
                         bindsAll ? "0.0.0.0" : host.name(),
                         httpPort,

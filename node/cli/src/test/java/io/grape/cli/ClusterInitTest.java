@@ -71,6 +71,32 @@ class ClusterInitTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1 --data /srv/vectors, /srv/vectors",
+        "10.0.0.1 --data points, /etc/grape/points",
+        "'127.0.0.1,127.0.0.2', /etc/grape/data"
+    })
+    void serviceCanWriteItsDataDirectory(String arguments, String data) {
+        assertThat(init("--hosts " + arguments)).as("%s", output).isZero();
+
+        assertThat(output.toString()).contains("\n  install -d -o grape -m 700 " + data + "\n  systemctl");
+        assertThat(directory.resolve(arguments.split("[ ,]", -1)[0], "grape.service"))
+                .content()
+                .contains("\nReadWritePaths=" + data + "\n", "\nRequiresMountsFor=" + data + "\n")
+                .doesNotContain("AmbientCapabilities");
+    }
+
+    @Test
+    void serviceMayBindAPrivilegedPort() {
+        assertThat(init("--hosts 10.0.0.1 --http-port 443")).isZero();
+
+        assertThat(output.toString()).doesNotContain("install -d");
+        assertThat(directory.resolve("10.0.0.1", "grape.service"))
+                .content()
+                .contains("\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n\n[Install]");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "a,A",
@@ -88,6 +114,11 @@ class ClusterInitTest {
                 "::1,[::1]",
                 "ca.key",
                 "a --port 0",
+                "a --data=",
+                "a --data /",
+                "a --data .",
+                "a --data /srv/%h",
+                "127.0.0.1,127.0.0.2 --data /srv/grape",
                 "a --http-port 6334"
             })
     void invalidArgumentsLeaveNoFiles(String arguments) {

@@ -77,7 +77,7 @@ public final class GrpcServer implements AutoCloseable {
                     ErrorCode.PORT_IN_USE,
                     "cannot bind gRPC port " + settings.host() + ":" + settings.grpcPort() + " ("
                             + Throwables.getRootCause(ex).getMessage()
-                            + "); stop the process using it, or choose another with --grpc-port (http.grpc-port)",
+                            + "); choose a free port that this user may bind with --grpc-port (http.grpc-port)",
                     ex);
         }
     }

@@ -64,7 +64,7 @@ public final class HttpServer implements AutoCloseable {
                     ErrorCode.PORT_IN_USE,
                     "cannot listen on " + settings.url(settings.httpPort()) + " ("
                             + Objects.requireNonNullElse(ex.getCause(), ex).getMessage()
-                            + "); stop the process that uses the port, or change --http-port (http.port)",
+                            + "); choose an address of this machine (http.host), and a free port that this user may bind with --http-port (http.port)",
                     ex);
         }
         LifeCycle.start(server);
