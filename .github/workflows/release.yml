@@ -65,7 +65,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: ./mvnw -B -ntp package -Pintegrations -DskipTests -pl node/cli,integrations/spark -am
+      - run: ./mvnw -B -ntp package -Pintegrations -DskipTests -pl integrations/spark -am
       - uses: actions/download-artifact@v7
         with:
           pattern: archive-*
@@ -75,7 +75,7 @@ jobs:
       - name: Collect the files and the notes
         run: |
           version=${GITHUB_REF_NAME#v}
-          cp "node/cli/target/grape-$version.tar.gz" "integrations/spark/target/grape-spark-$version.jar" target/release
+          cp "integrations/spark/target/grape-spark-$version.jar" target/release
           (cd target/release && sha256sum grape-* > SHA256SUMS)
           awk -v version="$version" '/^## / { found = $2 == version; next } found' CHANGELOG.md > target/notes.md
           test -s target/notes.md
