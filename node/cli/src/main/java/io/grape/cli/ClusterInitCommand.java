@@ -61,35 +61,6 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
     private static final Path CONFIG_DIRECTORY = Path.of("/etc/grape");
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
-    private static final String UNIT = """
-            [Unit]
-            Description=Grape vector database
-            Wants=network-online.target
-            After=network-online.target
-            RequiresMountsFor=%1$s
-
-            [Service]
-            User=grape
-            ExecStart=/opt/grape/bin/grape serve --config /etc/grape/grape.yaml
-            StateDirectory=grape
-            StateDirectoryMode=0700
-            CacheDirectory=grape
-            Environment=GRAPE_AOT_CACHE=/var/cache/grape
-            # A node exits after a fatal error, and some repairs need a restart.
-            Restart=on-failure
-            RestartSec=5
-            # The JVM's exit status after SIGTERM.
-            SuccessExitStatus=143
-            LimitNOFILE=524288
-            UMask=0077
-            NoNewPrivileges=true
-            ProtectSystem=full
-            ReadWritePaths=%1$s
-            %2$s
-            [Install]
-            WantedBy=multi-user.target
-            """;
-
     @Parameters(paramLabel = "DIR", description = "Directory to write; must be new or empty")
     private Path directory = Path.of("");
 
@@ -212,7 +183,34 @@ final class ClusterInitCommand extends BaseCommand implements Callable<Integer> 
 
     private String unit(Path data) {
         boolean isPrivileged = Math.min(port, Math.min(httpPort, grpcPort)) < FIRST_UNPRIVILEGED_PORT;
-        return UNIT.formatted(installed(data), isPrivileged ? "AmbientCapabilities=CAP_NET_BIND_SERVICE\n" : "");
+        return """
+                [Unit]
+                Description=Grape vector database
+                Wants=network-online.target
+                After=network-online.target
+                RequiresMountsFor=%1$s
+
+                [Service]
+                User=grape
+                ExecStart=/opt/grape/bin/grape serve --config /etc/grape/grape.yaml
+                StateDirectory=grape
+                StateDirectoryMode=0700
+                CacheDirectory=grape
+                Environment=GRAPE_AOT_CACHE=/var/cache/grape
+                # A node exits after a fatal error, and some repairs need a restart.
+                Restart=on-failure
+                RestartSec=5
+                # The JVM's exit status after SIGTERM.
+                SuccessExitStatus=143
+                LimitNOFILE=524288
+                UMask=0077
+                NoNewPrivileges=true
+                ProtectSystem=full
+                ReadWritePaths=%1$s
+                %2$s
+                [Install]
+                WantedBy=multi-user.target
+                """.formatted(installed(data), isPrivileged ? "AmbientCapabilities=CAP_NET_BIND_SERVICE\n" : "");
     }
 
     private void validate(List<Host> hosts) throws IOException {
