@@ -113,8 +113,11 @@ class PurgeSystemTest {
             create(client).delete(0);
             client.updateAliases(AliasAction.create("current", "notes"));
             assertThatThrownBy(() -> client.admin().purge("current")).hasMessageContaining(staging);
+            // The checkpoint that follows the drop may delete the copy before the next purge does.
+            assertThat(holders()).isNotEmpty();
             client.dropCollection(staging);
-            purge(client, "current");
+            client.admin().purge("current");
+            assertThat(holders()).isEmpty();
         }
     }
 
