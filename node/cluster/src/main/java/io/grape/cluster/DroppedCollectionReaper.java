@@ -45,6 +45,9 @@ public final class DroppedCollectionReaper implements Agent {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int MAX_MEMORY_PERCENT = 90;
 
+    /** Allows for short vectors, whose rows are several times as large as their part of a request. */
+    private static final long MAX_STORED_WRITE_BYTES = 4L * MessageLimits.MAX_ENTRY_BYTES;
+
     private final HostedGroups groups;
     private final NodeBudget budget;
     private final NodeLimits limits;
@@ -159,21 +162,21 @@ public final class DroppedCollectionReaper implements Agent {
 
     /**
      * Returns more than write admission asks for, so that space is freed before a write is rejected. Files grow in large
-     * steps, so this must look at least as far ahead. The factor allows for points that are smaller in a request than stored.
+     * steps, so this must look at least as far ahead.
      */
     private long headroomBytes() {
         long incomingBytes = groups.dataGroups().stream()
                 .mapToLong(group -> group.data().shards().incomingBytes())
                 .max()
                 .orElse(0);
-        long bytes = 2 * (limits.inFlightBytes() + MessageLimits.MAX_ENTRY_BYTES) + incomingBytes;
-        return bytes
+        long bytes = limits.inFlightBytes() + MAX_STORED_WRITE_BYTES + incomingBytes;
+        return limits.inFlightBytes()
                 + groups.dataGroups().stream()
                         .flatMap(group -> group.data().catalog().live().stream())
                         .mapToLong(
                                 collection -> collection.store().growthBytes(bytes / collection.fixedRowBytes(), bytes))
                         .max()
-                        .orElse(bytes);
+                        .orElse(limits.inFlightBytes());
     }
 
     private void requestRemoval(CollectionDescriptor collection, String reason) {
