@@ -134,12 +134,16 @@ public final class DroppedCollectionReaper implements Agent {
         }
         for (HostedGroup group : groups.dataGroups()) {
             Collection local = group.data().catalog().byId(collection.id());
-            if (local != null
-                    && DamagedPoints.describe(group.data().quarantine(), local).isPresent()) {
+            if (local != null && isDamaged(group, local)) {
                 return "it is damaged";
             }
         }
         return isShort ? "this node is near its disk or memory limit" : null;
+    }
+
+    private static boolean isDamaged(HostedGroup group, Collection collection) {
+        return DamagedPoints.describe(group.data().quarantine(), collection).isPresent()
+                || group.data().stores().damagedDrops().contains(collection.id());
     }
 
     private void measureDirectories(Catalog<?> catalog) {

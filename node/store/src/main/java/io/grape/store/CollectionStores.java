@@ -229,7 +229,8 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             PointStoreConfig config = config(path, collectionId, columns);
             // The manifest is saved by the group's checkpoints, so creating a store syncs nothing.
             StoreManifest empty = StoreManifest.empty(config.sizes(), columns, 0);
-            return register(path, VectorCollection.open(config, indexSettings.toConfig(), empty, Runnable::run));
+            return register(
+                    path, collectionId, VectorCollection.open(config, indexSettings.toConfig(), empty, Runnable::run));
         };
     }
 
@@ -238,9 +239,9 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         quarantines.put(directory.resolve(Integer.toString(groupId)), quarantine);
     }
 
-    private Consumer<VectorsException> corruptionHandler(Path store) {
+    private Consumer<VectorsException> corruptionHandler(Path store, int storeId) {
         return corruption -> Objects.requireNonNull(quarantines.get(store.getParent()), corruption::getMessage)
-                .enterIfCorrupt(corruption);
+                .enterIfCorrupt(storeId, corruption);
     }
 
     /** A staging store has no budget of its own: the leader rejects a copy that its collections could not hold. */
@@ -251,10 +252,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                 .withPreallocator(pageExecutor);
     }
 
-    private CollectionStore register(Path path, VectorCollection collection) {
-        collection.setCorruptionHandler(corruptionHandler(path));
+    private CollectionStore register(Path path, int storeId, VectorCollection collection) {
+        collection.setCorruptionHandler(corruptionHandler(path, storeId));
         builder.add(collection);
-        StoreIndex payloadIndex = payloadIndexer.indexFor(collection.points(), corruptionHandler(path));
+        StoreIndex payloadIndex = payloadIndexer.indexFor(collection.points(), corruptionHandler(path, storeId));
         return new MappedStore(collection, payloadIndex, nodeBudget, backpressure);
     }
 
@@ -282,6 +283,6 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         recovered = true;
         VectorCollection collection = VectorCollection.open(
                 config, indexSettings.toConfig(), section.manifest(), running ? idMapExecutor : startupExecutor);
-        return register(path, collection);
+        return register(path, section.collectionId(), collection);
     }
 }

@@ -1,8 +1,8 @@
 package io.grape.store;
 
 import io.grape.platform.RateLimiter;
+import io.grape.store.catalog.Collection;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.storage.CollectionStore;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;
@@ -67,7 +67,7 @@ public final class Scrubber implements Agent {
                         .stores()
                         .collections()
                         .all()
-                        .forEach(collection -> remaining.add(maxBytes -> step(group, collection.store(), maxBytes)));
+                        .forEach(collection -> remaining.add(maxBytes -> step(group, collection, maxBytes)));
             }
             remaining.addAll(otherFiles);
         }
@@ -86,12 +86,12 @@ public final class Scrubber implements Agent {
     }
 
     /** Returns the bytes verified, or 0 if this pass is finished with the store. */
-    private static long step(HostedGroup group, CollectionStore store, long maxBytes) {
+    private static long step(HostedGroup group, Collection collection, long maxBytes) {
         try {
-            return group.isQuarantined() ? 0 : store.scrub(maxBytes);
+            return group.isQuarantined() ? 0 : collection.store().scrub(maxBytes);
         } catch (VectorsException ex) {
             if (ex.reason() != Reason.STORE_CLOSED
-                    && !group.state().quarantine().enterIfCorrupt(ex)) {
+                    && !group.state().quarantine().enterIfCorrupt(collection.id(), ex)) {
                 throw ex;
             }
             return 0;

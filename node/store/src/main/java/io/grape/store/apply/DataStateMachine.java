@@ -161,6 +161,7 @@ public final class DataStateMachine extends StateMachine {
                     .thenRun(expiryEntries::incrementAndGet));
             return true;
         }
+        stores().damagedDrops().requireEmpty(index);
         if (!shards.apply(templateId, index, payload, offset, length)) {
             return false;
         }

@@ -69,11 +69,13 @@ public final class CheckpointVerifier {
             BlockChecksums checksums = new BlockChecksums(arena);
             long remainingBytes = MAX_UNTHROTTLED_BYTES;
             for (StoreSection section : manifest.stores()) {
-                remainingBytes -= findDamagedPoints(section, checksums, remainingBytes);
-            }
-        } catch (VectorsException ex) {
-            if (ex.reason() != Reason.CORRUPT_FILE) {
-                throw ex;
+                try {
+                    remainingBytes -= findDamagedPoints(section, checksums, remainingBytes);
+                } catch (VectorsException ex) {
+                    if (ex.reason() != Reason.CORRUPT_FILE) {
+                        throw ex;
+                    }
+                }
             }
         }
     }
@@ -140,13 +142,12 @@ public final class CheckpointVerifier {
                 return !unverified.containsKey(directoryName);
             }
         } catch (FaultException corruption) {
-            if (unverified.containsKey(directoryName)) {
+            if (isNeeded(section, corruption)) {
                 directory.markCorrupt(corruption);
                 throw corruption;
             }
         } catch (VectorsException ex) {
-            // Otherwise the files may have been deleted.
-            if (unverified.containsKey(directoryName)) {
+            if (isNeeded(section, ex)) {
                 throw ex.reason() == Reason.CORRUPT_FILE ? recordCorruption(ex) : ex;
             }
         }
@@ -154,5 +155,11 @@ public final class CheckpointVerifier {
             unverified.remove(directoryName);
         }
         return true;
+    }
+
+    /** Returns whether the failure of a store matters. The files of one that has been replaced may have been deleted. */
+    private boolean isNeeded(StoreSection section, RuntimeException failure) {
+        return unverified.containsKey(section.directoryName())
+                && !directory.damage().drops().tolerates(section.collectionId(), failure);
     }
 }

@@ -2,6 +2,8 @@ package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.store.capacity.ClientPressure;
+import io.grape.store.storage.DamagedDrops;
+import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -63,7 +65,7 @@ public final class CheckpointWriter {
      * @param newest the latest durable checkpoint, or null
      * @param cancelled returns true to cancel verification of the recovered checkpoint
      * @param pause sleeps for the given number of nanoseconds, except during shutdown
-     * @return the checkpoint, or null if it was superseded or verification was cancelled
+     * @return the checkpoint, or null if it was superseded, verification was cancelled or a dropped collection is damaged
      * @throws FaultException with {@code RETRY} severity if the disk is full, which keeps the previous checkpoint; or
      *     {@code FAIL_NODE} if a sync fails or the previous checkpoint is corrupt
      */
@@ -72,57 +74,66 @@ public final class CheckpointWriter {
         stepListener.reached(CheckpointStep.CAPTURED);
         Map<String, StoreSection> previousSections = sectionsByDirectory(newest);
         CheckpointThrottle throttle = new CheckpointThrottle(journalPosition, pressure, pause);
-        List<StoreImage> images = new ArrayList<>();
+        DamagedDrops drops = directory.damage().drops();
         for (StoreSection store : capture.stores()) {
-            StoreImage image = store.image(directory.collections());
-            StoreSection previous = previousSections.get(store.directoryName());
-            StoreImage synced = previous == null ? null : previous.image(directory.collections());
-            if (IntStream.range(0, image.fileCount())
-                            .mapToLong(image::fileBytes)
-                            .sum()
-                    > MAX_SINGLE_SYNC_BYTES) {
-                image.syncIncrementally(synced, throttle);
+            try {
+                sync(store, previousSections.get(store.directoryName()), throttle);
+            } catch (VectorsException ex) {
+                if (drops.tolerates(store.collectionId(), ex)) {
+                    return null;
+                }
+                throw ex;
             }
-            directory.files().syncStore(image.after(synced));
-            images.add(image);
         }
         syncStoreDirectories();
         stepListener.reached(CheckpointStep.STORES_SYNCED);
         List<StoreSection> sections = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
             BlockChecksums checksums = new BlockChecksums(arena);
-            for (int i = 0; i < images.size(); i++) {
-                StoreSection store = capture.stores().get(i);
+            for (StoreSection store : capture.stores()) {
+                StoreImage image = store.image(directory.collections());
                 // After damage, every block gets a new checksum.
                 boolean isStale = directory.damage().takeStaleChecksums(store);
-                if (!verifier.verify(
-                        store.directoryName(), isStale ? null : images.get(i), _ -> !cancelled.getAsBoolean())) {
+                if (!verifier.verify(store.directoryName(), isStale ? null : image, _ -> !cancelled.getAsBoolean())) {
                     LOG.info(
                             "Checkpoint skipped at shutdown because the previous one is not verified yet: index={}",
                             capture.index());
                     return null;
                 }
-                StoreSection previous = isStale ? null : previousSections.get(store.directoryName());
-                sections.add(new StoreSection(
-                        store.collectionId(),
-                        store.installedAt(),
-                        store.manifest(),
-                        checksums.compute(
-                                images.get(i),
-                                previous,
-                                directory.damage().handlerFor(store),
-                                bytes -> pause.accept(READ_PAUSE_PER_BYTE_NS * bytes))));
+                try {
+                    int[][] computed = checksums.compute(
+                            image,
+                            isStale ? null : previousSections.get(store.directoryName()),
+                            directory.damage().handlerFor(store),
+                            bytes -> pause.accept(READ_PAUSE_PER_BYTE_NS * bytes));
+                    sections.add(
+                            new StoreSection(store.collectionId(), store.installedAt(), store.manifest(), computed));
+                } catch (VectorsException ex) {
+                    if (drops.tolerates(store.collectionId(), ex)) {
+                        return null;
+                    }
+                    throw ex;
+                }
             }
         }
         stepListener.reached(CheckpointStep.CHECKSUMMED);
         CheckpointManifest manifest = new CheckpointManifest(
                 capture.groupId(), capture.index(), capture.term(), capture.membership(), capture.state(), sections);
-        if (!directory.write(manifest)) {
+        if (!drops.isEmpty() || !directory.write(manifest)) {
             return null;
         }
         Checkpoint written = Checkpoint.of(manifest);
         verifier.retain(sectionsByDirectory(written).keySet());
         return written;
+    }
+
+    private void sync(StoreSection store, @Nullable StoreSection previous, CheckpointThrottle throttle) {
+        StoreImage image = store.image(directory.collections());
+        StoreImage synced = previous == null ? null : previous.image(directory.collections());
+        if (IntStream.range(0, image.fileCount()).mapToLong(image::fileBytes).sum() > MAX_SINGLE_SYNC_BYTES) {
+            image.syncIncrementally(synced, throttle);
+        }
+        directory.files().syncStore(image.after(synced));
     }
 
     /**

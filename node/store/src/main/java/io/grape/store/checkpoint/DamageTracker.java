@@ -3,6 +3,7 @@ package io.grape.store.checkpoint;
 import io.grape.raft.core.membership.Membership;
 import io.grape.store.catalog.Catalog;
 import io.grape.store.catalog.Collection;
+import io.grape.store.storage.DamagedDrops;
 import io.grape.store.storage.MappedStore;
 import io.grape.store.storage.StagingStores;
 import io.grape.vectors.model.Reason;
@@ -27,12 +28,19 @@ public final class DamageTracker implements StoreDamage.Policy {
     private final Set<Path> staleChecksums = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isCheckpointRequested = new AtomicBoolean();
     private volatile Supplier<Catalog<Collection>> catalog = Catalog::empty;
+    private volatile DamagedDrops drops = new DamagedDrops(() -> false);
     private volatile boolean isSoleReplica;
 
     /** Connects the tracker to a replica that is being opened. No damage is tolerated before. */
-    public void bind(Supplier<Catalog<Collection>> currentCatalog, boolean isSole) {
+    public void bind(Supplier<Catalog<Collection>> currentCatalog, DamagedDrops damagedDrops, boolean isSole) {
+        drops = damagedDrops;
         catalog = currentCatalog;
         isSoleReplica = isSole;
+    }
+
+    /** Returns the dropped collections that are corrupt. */
+    DamagedDrops drops() {
+        return drops;
     }
 
     /** Follows the applied membership. Learners are not peers, because they may have no data yet. */

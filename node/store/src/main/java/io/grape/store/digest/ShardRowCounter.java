@@ -35,6 +35,7 @@ public final class ShardRowCounter implements AutoCloseable {
     /** Includes the progress of the current scan, unlike {@link #counts}. */
     private final RowCounts totals = new RowCounts();
 
+    private int scannedId;
     private boolean isScanning;
     private boolean hasScanned;
     private long lastFingerprint;
@@ -113,7 +114,7 @@ public final class ShardRowCounter implements AutoCloseable {
                 scan(maxRows, nowNs);
             }
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(ex)) {
+            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(scannedId, ex)) {
                 throw ex;
             }
             // A store is closed or corrupt. The next scan starts again once it has left the catalog.
@@ -152,6 +153,7 @@ public final class ShardRowCounter implements AutoCloseable {
         }
         for (int budget = maxRows; budget > 0 && !remaining.isEmpty(); budget--) {
             CollectionScan next = remaining.element();
+            scannedId = next.counter().collectionId;
             next.store().updateShardIndex(maxRows, 1 << shardBits, next.counter());
             budget -= next.counter().count(next.view(), budget);
             if (budget > 0) {
@@ -179,6 +181,7 @@ public final class ShardRowCounter implements AutoCloseable {
             totals.reset(0);
         }
         for (Collection collection : current.all()) {
+            scannedId = collection.id();
             CollectionStore store = collection.store();
             StoreCounter counter = counters.computeIfAbsent(store, _ -> new StoreCounter(collection.id()));
             StoreView view = store.newView();

@@ -59,7 +59,8 @@ public final class VisiblePoints {
                     .visibleRows(view.begin(), collection.schema(), hidden, meter)
                     .count();
         } catch (VectorsException failure) {
-            if (failure.reason() != Reason.STORE_CLOSED && !data.quarantine().enterIfCorrupt(failure)) {
+            if (failure.reason() != Reason.STORE_CLOSED
+                    && !data.quarantine().enterIfCorrupt(collection.id(), failure)) {
                 throw failure;
             }
             return collection.store().size();

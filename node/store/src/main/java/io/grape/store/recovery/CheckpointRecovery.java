@@ -9,16 +9,22 @@ import io.grape.store.checkpoint.CheckpointDirectory;
 import io.grape.store.checkpoint.CheckpointManifest;
 import io.grape.store.checkpoint.StoreOpener;
 import io.grape.store.checkpoint.StoreSection;
+import io.grape.store.state.StateCodec;
 import io.grape.store.state.StateMachine;
 import io.grape.store.storage.CollectionStore;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import java.util.HashSet;
+import io.grape.vectors.segment.StoreManifest;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +37,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointRecovery.class);
+
+    /** Gives the substitute for a store a directory that no compaction uses, and that any cleanup deletes. */
+    private static final long SUBSTITUTE_ORIGIN = -999_999_999_999_999_999L;
 
     private final CheckpointDirectory directory;
     private final StoreOpener opener;
@@ -45,6 +54,7 @@ public final class CheckpointRecovery {
      * Loads the latest checkpoint into an empty state machine and deletes unreferenced files.
      *
      * <p>A corrupt checkpoint is discarded if the full log can be replayed, or if there are peers to supply the state.
+     * Otherwise an empty store stands in for a dropped collection that cannot be opened, until that is removed.
      *
      * @param log the group's log, which must continue from the checkpoint
      * @param startRepair given the lost index, saves a copy of the replica, resets the log and marks it as under repair;
@@ -55,7 +65,7 @@ public final class CheckpointRecovery {
     public @Nullable Checkpoint recover(StateMachine machine, RaftLog log, @Nullable LongConsumer startRepair) {
         CheckpointDirectory.ScanResult scan = directory.scan();
         try {
-            return load(machine, log, scan);
+            return load(machine, log, scan, startRepair == null && !canReplay(log, scan.highestIndex()));
         } catch (FaultException corruption) {
             if (corruption.code() != ErrorCode.DATA_CORRUPT) {
                 throw corruption;
@@ -65,9 +75,13 @@ public final class CheckpointRecovery {
         }
     }
 
+    private static boolean canReplay(RaftLog log, long index) {
+        return log.firstIndex() == 1 && log.lastIndex() >= index;
+    }
+
     private void discardCorrupt(
             long index, RaftLog log, @Nullable LongConsumer startRepair, FaultException corruption) {
-        if (log.firstIndex() == 1 && log.lastIndex() >= index) {
+        if (canReplay(log, index)) {
             LOG.error(
                     "Checkpoint discarded: file={} error=\"{}\". Replaying the full log; check the disk",
                     directory.path(index),
@@ -95,7 +109,8 @@ public final class CheckpointRecovery {
         directory.discardAll(index);
     }
 
-    private @Nullable Checkpoint load(StateMachine machine, RaftLog log, CheckpointDirectory.ScanResult scan) {
+    private @Nullable Checkpoint load(
+            StateMachine machine, RaftLog log, CheckpointDirectory.ScanResult scan, boolean isOnlyCopy) {
         CheckpointManifest manifest = scan.manifest();
         if (manifest == null && scan.corruption() != null) {
             throw scan.corruption();
@@ -115,12 +130,19 @@ public final class CheckpointRecovery {
             directory.removeUnreferenced(Set.of(), 0);
             return null;
         }
-        Map<Integer, CollectionStore> stores = openStores(manifest);
-        Set<String> referenced = new HashSet<>();
-        manifest.stores().forEach(store -> referenced.add(store.directoryName()));
+        Set<Integer> droppedIds = isOnlyCopy ? StateCodec.droppedIds(manifest.state()) : Set.of();
+        Map<Boolean, List<StoreSection>> byIsDropped = manifest.stores().stream()
+                .collect(Collectors.partitioningBy(store -> droppedIds.contains(store.collectionId())));
+        Map<Integer, CollectionStore> stores = openStores(manifest, byIsDropped.getOrDefault(false, List.of()));
+        Map<StoreSection, FaultException> substitutes =
+                openDropped(manifest, byIsDropped.getOrDefault(true, List.of()), stores);
+        Set<String> referenced = Stream.concat(manifest.stores().stream(), substitutes.keySet().stream())
+                .map(StoreSection::directoryName)
+                .collect(Collectors.toSet());
         directory.removeUnreferenced(referenced, index);
         directory.rewriteIfCorrupt(manifest);
         machine.load(manifest.index(), manifest.state(), stores);
+        substitutes.forEach((store, error) -> machine.stores().damagedDrops().add(store.collectionId(), error));
         LOG.info(
                 "Checkpoint loaded: group={} index={} term={} collections={} points={}",
                 manifest.groupId(),
@@ -131,11 +153,49 @@ public final class CheckpointRecovery {
         return Checkpoint.of(manifest);
     }
 
+    /** Adds dropped collections to the open stores, and returns the substitutes for the corrupt ones with their errors. */
+    private Map<StoreSection, FaultException> openDropped(
+            CheckpointManifest manifest, List<StoreSection> dropped, Map<Integer, CollectionStore> stores) {
+        Map<StoreSection, FaultException> substitutes = new HashMap<>();
+        try {
+            for (StoreSection section : dropped) {
+                try {
+                    stores.putAll(openStores(manifest, List.of(section)));
+                } catch (FaultException failure) {
+                    if (failure.code() != ErrorCode.DATA_CORRUPT) {
+                        throw failure;
+                    }
+                    StoreSection substitute = prepareSubstitute(section);
+                    stores.putAll(openStores(manifest, List.of(substitute)));
+                    substitutes.put(substitute, failure);
+                }
+            }
+            return substitutes;
+        } catch (RuntimeException ex) {
+            stores.values().forEach(CollectionStore::close);
+            throw ex;
+        }
+    }
+
+    private StoreSection prepareSubstitute(StoreSection corrupt) {
+        List<Column> columns = corrupt.manifest().columns().stream()
+                .map(StoreManifest.ColumnState::column)
+                .toList();
+        StoreManifest empty = StoreManifest.empty(corrupt.manifest().sizes(), columns, 0);
+        var substitute = new StoreSection(corrupt.collectionId(), SUBSTITUTE_ORIGIN, empty, new int[0][]);
+        directory.prepareStorePath(substitute.directoryName());
+        return substitute;
+    }
+
     /** Opens all stores in a manifest. On failure, closes those already opened. */
     public Map<Integer, CollectionStore> openStores(CheckpointManifest manifest) {
+        return openStores(manifest, manifest.stores());
+    }
+
+    private Map<Integer, CollectionStore> openStores(CheckpointManifest manifest, List<StoreSection> sections) {
         Map<Integer, CollectionStore> stores = new TreeMap<>();
         try {
-            for (StoreSection section : manifest.stores()) {
+            for (StoreSection section : sections) {
                 stores.put(
                         section.collectionId(),
                         opener.open(directory.collections().resolve(section.directoryName()), section));
@@ -145,7 +205,7 @@ public final class CheckpointRecovery {
             return stores;
         } catch (InternalError ex) {
             stores.values().forEach(CollectionStore::close);
-            throw diagnoseMappingFault(manifest, ex);
+            throw diagnoseMappingFault(manifest, sections, ex);
         } catch (VectorsException ex) {
             stores.values().forEach(CollectionStore::close);
             throw openFailure(manifest, ex);
@@ -159,9 +219,10 @@ public final class CheckpointRecovery {
      * Rereads the files after a fault on a mapped page. Reports corruption only if the reads confirm it, and
      * otherwise rethrows.
      */
-    private FaultException diagnoseMappingFault(CheckpointManifest manifest, InternalError cause) {
+    private FaultException diagnoseMappingFault(
+            CheckpointManifest manifest, List<StoreSection> sections, InternalError cause) {
         try {
-            for (StoreSection section : manifest.stores()) {
+            for (StoreSection section : sections) {
                 new BlockChecksums().verify(section, directory.collections(), () -> true);
             }
         } catch (FaultException corruption) {

@@ -3,7 +3,6 @@ package io.grape.store.recovery;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.model.schema.CollectionDefinition;
 import io.grape.store.capacity.ClientPressure;
 import io.grape.store.checkpoint.BlockChecksums;
 import io.grape.store.checkpoint.Checkpoint;
@@ -27,6 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -214,10 +214,7 @@ public final class StoredCheckpoints {
     }
 
     private static Summary summary(CheckpointManifest manifest) {
-        List<Integer> droppedIds = StateCodec.catalog(manifest.state()).changed().stream()
-                .filter(CollectionDefinition::isDropped)
-                .map(CollectionDefinition::id)
-                .toList();
+        Set<Integer> droppedIds = StateCodec.droppedIds(manifest.state());
         int collections = 0;
         long points = 0;
         long bytes = 0;

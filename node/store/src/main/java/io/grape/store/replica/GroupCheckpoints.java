@@ -34,6 +34,7 @@ import io.grape.store.snapshot.LogRetention;
 import io.grape.store.snapshot.SnapshotLoader;
 import io.grape.store.snapshot.SnapshotReceiver;
 import io.grape.store.snapshot.SnapshotWorker;
+import io.grape.store.state.ReplicaStores;
 import io.grape.store.state.StateMachine;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -117,14 +118,15 @@ public final class GroupCheckpoints implements AutoCloseable {
         this.setup = setup;
         this.directory = directory;
         discarded = new DiscardedReplicas(setup.directories(), setup.log());
-        directory.damage().bind(setup.machine().stores()::collections, !setup.hasPeers());
-        setup.machine().stores().setDamagePolicy(directory.damage());
+        ReplicaStores stores = setup.machine().stores();
+        directory.damage().bind(stores::collections, stores.damagedDrops(), !setup.hasPeers());
+        stores.setDamagePolicy(directory.damage());
         CheckpointRecovery recovery = new CheckpointRecovery(directory, setup.opener());
         recovered = recovery.recover(
                 setup.machine(), setup.log(), setup.hasPeers() ? index -> startRepair(setup, discarded, index) : null);
         verifier = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
         retiredStores = new RetiredStores(setup.shared().writers());
-        setup.machine().stores().setDisposal(retiredStores);
+        stores.setDisposal(retiredStores);
         CompactionWindow window = CompactionWindow.of(
                 setup.journal().config().nodeId(), setup.log().groupId());
         compactions = new CompactionScheduler(
@@ -149,7 +151,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.clock(),
                 setup.shared().writers(),
                 setup.name());
-        checkpointer.setDiskFullListener(setup.machine().stores().compactionRequests()::failAll);
+        checkpointer.setDiskFullListener(stores.compactionRequests()::failAll);
         if (recovered != null) {
             long ageMs = System.currentTimeMillis() - directory.writtenAtMs(recovered.index());
             checkpointer.counters().setDurableAt(setup.clock().nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs));

@@ -63,7 +63,7 @@ public final class DamagedPoints {
             List<DamagedPointException> points = collection.store().damagedPoints(MAX_LISTED_POINTS + 1);
             return points.isEmpty() ? Optional.empty() : Optional.of(describe(collection, points));
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(ex)) {
+            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(collection.id(), ex)) {
                 throw ex;
             }
             return Optional.empty();

@@ -9,6 +9,7 @@ import io.grape.store.catalog.CatalogEntry;
 import io.grape.store.catalog.Collection;
 import io.grape.store.storage.CollectionStore;
 import io.grape.store.storage.CompactionRequests;
+import io.grape.store.storage.DamagedDrops;
 import io.grape.store.storage.StagingStores;
 import io.grape.store.storage.StoreDisposal;
 import io.grape.store.storage.StoreFactory;
@@ -16,10 +17,12 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.segment.StoreDamage;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 /**
  * The open stores of one replica, which checkpoints, compaction and scrubbing work on. A data group has one for each
@@ -32,6 +35,7 @@ public final class ReplicaStores {
     private final BooleanSupplier isExporting;
     private final StagingStores staging;
     private final CompactionRequests compactionRequests = new CompactionRequests();
+    private final DamagedDrops damagedDrops = new DamagedDrops(this::toleratesDamage);
     private final AtomicLong updatedBytes = new AtomicLong();
     private volatile Catalog<Collection> collections = Catalog.empty();
     private volatile StoreDamage.Policy damagePolicy = StoreDamage.Policy.NEVER;
@@ -68,6 +72,11 @@ public final class ReplicaStores {
     /** Returns whether damaged points are tolerated, because no peer could repair this replica. */
     public boolean toleratesDamage() {
         return damagePolicy.toleratesDamage();
+    }
+
+    /** Returns the dropped collections that await removal because they are corrupt. */
+    public DamagedDrops damagedDrops() {
+        return damagedDrops;
     }
 
     /** Returns the states that backups have pinned in this replica. */
@@ -140,6 +149,7 @@ public final class ReplicaStores {
     /** Replaces all collections with those of a checkpoint or snapshot, and discards their previous stores. */
     public void load(CatalogEntry saved, IntFunction<CollectionStore> storesById) {
         pins.clear();
+        damagedDrops.clear();
         publish(
                 collections.apply(saved, definition -> new Collection(definition, storesById.apply(definition.id()))),
                 collections.all());
@@ -168,6 +178,7 @@ public final class ReplicaStores {
     }
 
     private void publish(Catalog<Collection> next, List<Collection> discarded) {
+        damagedDrops.onCatalog(idsOf(next.live()), idsOf(next.dropped()));
         discarded.forEach(collection -> disposal.beforeDiscard(collection.store()));
         for (Collection collection : next.all()) {
             collection.store().setDamagePolicy(damagePolicy);
@@ -177,5 +188,9 @@ public final class ReplicaStores {
         collections = next;
         recordSequences();
         discarded.forEach(pins::discard);
+    }
+
+    private static Set<Integer> idsOf(List<Collection> some) {
+        return some.stream().map(Collection::id).collect(Collectors.toSet());
     }
 }

@@ -10,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -57,6 +59,14 @@ public final class StateCodec {
     public static CatalogEntry catalog(byte[] state) {
         return new CatalogEntry(
                 catalogRevision(state), nextCollectionId(state), decodeCollections(ByteBuffer.wrap(state)));
+    }
+
+    /** Reads the ids of the dropped collections. */
+    public static Set<Integer> droppedIds(byte[] state) {
+        return decodeCollections(ByteBuffer.wrap(state)).stream()
+                .filter(CollectionDefinition::isDropped)
+                .map(CollectionDefinition::id)
+                .collect(Collectors.toSet());
     }
 
     /** Reads the group-specific state written by {@link StateMachine#saveGroupState}. */

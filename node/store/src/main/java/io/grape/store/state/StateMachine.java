@@ -51,7 +51,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     private final ReplicaStores stores;
     private final Replies replies;
     private final WriteHold writeHold = new WriteHold();
-    private final Quarantine quarantine = new Quarantine();
+    private final Quarantine quarantine;
     private final PendingWrites pendingWrites = new PendingWrites();
     private final RequestView request = new RequestView();
 
@@ -77,6 +77,7 @@ public abstract class StateMachine implements EntryApplier, AutoCloseable {
     /** Creates the state before the first entry. {@code replies} receives the outcome of each write. */
     protected StateMachine(ReplicaStores stores, Replies replies, StateLimits limits) {
         this.stores = stores;
+        this.quarantine = new Quarantine(stores.damagedDrops());
         this.replies = replies;
         this.deduplicator = new WriteDeduplicator(new DeduplicationTable(limits.maxClients()), replies);
         this.limits = limits;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Quarantine {
     private final AtomicReference<@Nullable FaultException> cause = new AtomicReference<>();
+    private final DamagedDrops damagedDrops;
     private volatile Listener listener = (_, _) -> {};
 
     /** Receives the first corruption. */
@@ -25,6 +26,11 @@ public final class Quarantine {
     public interface Listener {
         /** Reports a corruption, which affects either the stores or only the log. */
         void onQuarantined(FaultException corruption, boolean affectsStores);
+    }
+
+    /** Creates the status of an intact replica. */
+    public Quarantine(DamagedDrops damagedDrops) {
+        this.damagedDrops = damagedDrops;
     }
 
     /** Sets the callback for the first corruption. It runs on the detecting thread and must not block. */
@@ -37,17 +43,27 @@ public final class Quarantine {
      * the corruption is a damaged point that its store tolerates.
      */
     public boolean enterIfCorrupt(Throwable failure) {
+        Throwable corruption = findCorruption(failure);
+        if (corruption != null && !(corruption instanceof DamagedPointException)) {
+            enter(String.valueOf(corruption.getMessage()));
+        }
+        return corruption != null;
+    }
+
+    /** Like {@link #enterIfCorrupt(Throwable)}, for a failure of one store, which may be among the {@link DamagedDrops}. */
+    public boolean enterIfCorrupt(int storeId, Throwable failure) {
+        return damagedDrops.tolerates(storeId, failure) || enterIfCorrupt(failure);
+    }
+
+    /** Returns the first link in a chain of causes that reports corruption, or null. */
+    static @Nullable Throwable findCorruption(Throwable failure) {
         for (Throwable link = failure; link != null; link = link.getCause()) {
-            if (link instanceof DamagedPointException) {
-                return true;
-            }
             if ((link instanceof VectorsException stored && stored.reason() == Reason.CORRUPT_FILE)
                     || (link instanceof FaultException fault && fault.code() == ErrorCode.DATA_CORRUPT)) {
-                enter(String.valueOf(link.getMessage()));
-                return true;
+                return link;
             }
         }
-        return false;
+        return null;
     }
 
     /** Quarantines the local replica. Only the first reason is kept. */

@@ -3,14 +3,20 @@ package io.grape.store.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.model.schema.CollectionDefinition.Drop;
+import io.grape.store.apply.DataStateMachine;
+import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.replica.CheckpointCluster;
 import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.request.DamagedPoints;
 import io.grape.vectors.model.DamagedPointException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +67,37 @@ class SoleReplicaDamageTest {
             cluster.runUntil("a valid checksum", () -> !hasDamagedBlock(second));
             verify(second);
         }
+    }
+
+    @Test
+    void lostDroppedCollectionIsNeverSavedOrUndroppedAsEmpty() throws Exception {
+        try (CheckpointCluster cluster = stoppedReplica(0)) {
+            CheckpointReplica first = cluster.start(1);
+            cluster.createCollection("b");
+            edit(first, editor -> editor.drop(1, new Drop(Instant.EPOCH, Instant.EPOCH)));
+            cluster.write(2, 0, 1);
+            cluster.stop(1);
+            Files.delete(directory.resolve("n1/collections/1/payload-0"));
+
+            CheckpointReplica second = cluster.start(1);
+            cluster.write(2, 1, 30);
+            cluster.stop(1);
+
+            CheckpointReplica third = cluster.start(1);
+            assertThat(third.checkpoints().recoveredIndex())
+                    .isEqualTo(second.checkpoints().recoveredIndex());
+            cluster.write(2, 30, 31);
+            cluster.assertContainsWritesThrough(third, 2, Long.MAX_VALUE);
+            assertThatThrownBy(() -> edit(third, editor -> editor.undrop(1, "a")))
+                    .hasMessageContainingAll("undropped", "payload-0 is missing");
+        }
+    }
+
+    private static void edit(CheckpointReplica replica, Consumer<CatalogEditor> change) {
+        DataStateMachine machine = replica.machine();
+        var editor = new CatalogEditor(machine.catalog(), machine.catalogRevision() + 1, 2);
+        change.accept(editor);
+        machine.setCatalog(editor.finish());
     }
 
     private CheckpointCluster stoppedReplica(int trailingEntries) throws Exception {
