@@ -2,6 +2,8 @@ package io.grape.store.apply;
 
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.DigestMarkDecoder;
+import io.grape.codecs.sbe.DigestResultDecoder;
 import io.grape.codecs.sbe.ExpirePointsDecoder;
 import io.grape.platform.HotPath;
 import io.grape.query.trace.RequestTrace;
@@ -161,7 +163,11 @@ public final class DataStateMachine extends StateMachine {
                     .thenRun(expiryEntries::incrementAndGet));
             return true;
         }
-        stores().damagedDrops().requireEmpty(index);
+        if (templateId != DigestMarkDecoder.TEMPLATE_ID && templateId != DigestResultDecoder.TEMPLATE_ID) {
+            stores().damagedDrops().requireEmpty(index);
+        } else if (!stores().damagedDrops().isEmpty()) {
+            return true; // A consistency check changes no state, so it can be skipped.
+        }
         if (!shards.apply(templateId, index, payload, offset, length)) {
             return false;
         }

@@ -160,6 +160,6 @@ public final class CheckpointVerifier {
     /** Returns whether the failure of a store matters. The files of one that has been replaced may have been deleted. */
     private boolean isNeeded(StoreSection section, RuntimeException failure) {
         return unverified.containsKey(section.directoryName())
-                && !directory.damage().drops().tolerates(section.collectionId(), failure);
+                && !directory.damage().drops().tolerate(section.collectionId(), failure);
     }
 }

@@ -2,7 +2,6 @@ package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.store.capacity.ClientPressure;
-import io.grape.store.storage.DamagedDrops;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
@@ -72,28 +71,60 @@ public final class CheckpointWriter {
     public @Nullable Checkpoint write(
             StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier cancelled, LongConsumer pause) {
         stepListener.reached(CheckpointStep.CAPTURED);
+        DamageTracker damage = directory.damage();
         Map<String, StoreSection> previousSections = sectionsByDirectory(newest);
+        if (!damage.drops().isEmpty() || !syncStores(capture, previousSections, pause)) {
+            return null;
+        }
+        stepListener.reached(CheckpointStep.STORES_SYNCED);
+        List<StoreSection> stale =
+                capture.stores().stream().filter(damage::takeStaleChecksums).toList();
+        Checkpoint written = null;
+        try {
+            List<StoreSection> sections = checksumStores(capture, previousSections, stale, cancelled, pause);
+            written = sections == null ? null : writeManifest(capture, sections);
+            return written;
+        } finally {
+            if (written == null) {
+                stale.forEach(damage::restoreStaleChecksums);
+            }
+        }
+    }
+
+    /** Returns false if a dropped collection turns out to be damaged. */
+    private boolean syncStores(StateCapture capture, Map<String, StoreSection> previousSections, LongConsumer pause) {
         CheckpointThrottle throttle = new CheckpointThrottle(journalPosition, pressure, pause);
-        DamagedDrops drops = directory.damage().drops();
         for (StoreSection store : capture.stores()) {
             try {
                 sync(store, previousSections.get(store.directoryName()), throttle);
             } catch (VectorsException ex) {
-                if (drops.tolerates(store.collectionId(), ex)) {
-                    return null;
+                if (directory.damage().drops().tolerate(store.collectionId(), ex)) {
+                    return false;
                 }
                 throw ex;
             }
         }
         syncStoreDirectories();
-        stepListener.reached(CheckpointStep.STORES_SYNCED);
+        return true;
+    }
+
+    /**
+     * Returns the stores with their checksums, or null if the checkpoint must be skipped.
+     *
+     * @param stale the stores with new damage, in which every block gets a new checksum
+     */
+    private @Nullable List<StoreSection> checksumStores(
+            StateCapture capture,
+            Map<String, StoreSection> previousSections,
+            List<StoreSection> stale,
+            BooleanSupplier cancelled,
+            LongConsumer pause) {
         List<StoreSection> sections = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
             BlockChecksums checksums = new BlockChecksums(arena);
             for (StoreSection store : capture.stores()) {
                 StoreImage image = store.image(directory.collections());
-                // After damage, every block gets a new checksum.
-                boolean isStale = directory.damage().takeStaleChecksums(store);
+                boolean isStale = stale.contains(store);
                 if (!verifier.verify(store.directoryName(), isStale ? null : image, _ -> !cancelled.getAsBoolean())) {
                     LOG.info(
                             "Checkpoint skipped at shutdown because the previous one is not verified yet: index={}",
@@ -109,7 +140,7 @@ public final class CheckpointWriter {
                     sections.add(
                             new StoreSection(store.collectionId(), store.installedAt(), store.manifest(), computed));
                 } catch (VectorsException ex) {
-                    if (drops.tolerates(store.collectionId(), ex)) {
+                    if (directory.damage().drops().tolerate(store.collectionId(), ex)) {
                         return null;
                     }
                     throw ex;
@@ -117,9 +148,13 @@ public final class CheckpointWriter {
             }
         }
         stepListener.reached(CheckpointStep.CHECKSUMMED);
+        return sections;
+    }
+
+    private @Nullable Checkpoint writeManifest(StateCapture capture, List<StoreSection> sections) {
         CheckpointManifest manifest = new CheckpointManifest(
                 capture.groupId(), capture.index(), capture.term(), capture.membership(), capture.state(), sections);
-        if (!drops.isEmpty() || !directory.write(manifest)) {
+        if (!directory.damage().drops().isEmpty() || !directory.write(manifest)) {
             return null;
         }
         Checkpoint written = Checkpoint.of(manifest);

@@ -39,7 +39,7 @@ public final class DamageTracker implements StoreDamage.Policy {
     }
 
     /** Returns the dropped collections that are corrupt. */
-    DamagedDrops drops() {
+    public DamagedDrops drops() {
         return drops;
     }
 
@@ -67,6 +67,11 @@ public final class DamageTracker implements StoreDamage.Policy {
     /** Returns whether a checkpoint must read even the unchanged blocks of a store, and clears that condition. */
     boolean takeStaleChecksums(StoreSection section) {
         return staleChecksums.remove(Path.of(section.directoryName()));
+    }
+
+    /** Undoes {@link #takeStaleChecksums} for a checkpoint that was not written. */
+    void restoreStaleChecksums(StoreSection section) {
+        staleChecksums.add(Path.of(section.directoryName()));
     }
 
     /** Returns the handler for the damaged values in the files of a store. */

@@ -158,7 +158,10 @@ public final class CompactionScheduler {
             abort();
             return 1;
         } catch (VectorsException ex) {
-            if (!machine.quarantine().enterIfCorrupt(ex)) {
+            boolean isCorrupt = job == null
+                    ? machine.quarantine().enterIfCorrupt(ex)
+                    : machine.quarantine().enterIfCorrupt(job.collectionId(), ex);
+            if (!isCorrupt) {
                 LOG.warn("Compaction failed and will be retried: error=\"{}\"", ex.getMessage());
             }
             if (request != null) {

@@ -349,12 +349,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.clock());
         var loader = new SnapshotLoader(barrier, machine, members, appliedIndex, setup.stepListener());
         var maintenance = new StoreMaintenance(
-                scheduler,
-                compactions,
-                retiredStores,
-                directory.damage(),
-                machine.stores().pins(),
-                setup.clock());
+                scheduler, compactions, retiredStores, directory.damage(), machine.stores(), setup.clock());
         var replica = new ReplicaAgent(applyAgent, machine, appliedIndex, barrier, loader, maintenance);
         return new QuarantineGuard(
                 replica, setup.log().groupId(), machine.quarantine(), appliedIndex, barrier, verifier);

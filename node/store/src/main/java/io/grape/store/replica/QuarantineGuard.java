@@ -67,7 +67,7 @@ final class QuarantineGuard implements Agent {
                 throw ex;
             }
             if (ex.code() == ErrorCode.DATA_CORRUPT && ex.severity() == FaultException.Severity.FAIL_GROUP) {
-                // Only the log uses this severity, and it fails before any part of the entry is applied.
+                // The entry is unreadable or needs a damaged dropped collection. No part of it has been published.
                 quarantine.enterForCorruptEntry(String.valueOf(ex.getMessage()));
             } else if (!quarantine.enterIfCorrupt(ex)) {
                 throw ex;

@@ -1,10 +1,10 @@
 package io.grape.store.replica;
 
-import io.grape.store.backup.BackupPins;
 import io.grape.store.checkpoint.CheckpointScheduler;
 import io.grape.store.checkpoint.DamageTracker;
 import io.grape.store.compaction.CompactionScheduler;
 import io.grape.store.compaction.RetiredStores;
+import io.grape.store.state.ReplicaStores;
 import org.agrona.concurrent.NanoClock;
 
 /** Coordinates a replica's compactions, checkpoints and pins. Call on the apply thread, between entries. */
@@ -13,16 +13,17 @@ record StoreMaintenance(
         CompactionScheduler compactions,
         RetiredStores retiredStores,
         DamageTracker damage,
-        BackupPins pins,
+        ReplicaStores stores,
         NanoClock clock) {
     /** Does a bounded amount of work. */
     int doWork(long appliedIndex) {
-        if (!pins.isEmpty()) {
-            pins.expire(clock.nanoTime());
+        if (!stores.pins().isEmpty()) {
+            stores.pins().expire(clock.nanoTime());
         }
         boolean haveFilesChanged = retiredStores.poll() > 0;
         haveFilesChanged |= compactions.takeCheckpointRequest();
         haveFilesChanged |= damage.takeCheckpointRequest();
+        haveFilesChanged |= stores.takeCheckpointRequest();
         if (haveFilesChanged) {
             checkpoints.onFilesChanged();
         }
@@ -37,7 +38,7 @@ record StoreMaintenance(
     }
 
     void beginShutdown() {
-        pins.clear();
+        stores.pins().clear();
         checkpoints.beginShutdown();
         compactions.abort();
     }

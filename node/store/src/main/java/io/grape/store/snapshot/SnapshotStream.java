@@ -126,8 +126,7 @@ final class SnapshotStream {
             }
             return read(block, reader);
         } catch (FaultException corruption) {
-            directory.markCorrupt(corruption);
-            throw corruption;
+            return onCorruption(block, corruption);
         } catch (VectorsException ex) {
             if (closed) {
                 // The files of a closed stream may have been deleted.
@@ -138,9 +137,19 @@ final class SnapshotStream {
             }
             FaultException corruption = new FaultException(
                     FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, String.valueOf(ex.getMessage()), ex);
-            directory.markCorrupt(corruption);
-            throw corruption;
+            return onCorruption(block, corruption);
         }
+    }
+
+    /** Returns false, as the result of {@link #load}, if the block belongs to a store that the replica can do without. */
+    private boolean onCorruption(int block, FaultException corruption) {
+        int storeId = checkpoint.manifest().stores().get(layout.section(block)).collectionId();
+        if (directory.damage().drops().tolerate(storeId, corruption)) {
+            damaged = true;
+            return false;
+        }
+        directory.markCorrupt(corruption);
+        throw corruption;
     }
 
     private boolean read(int block, BlockChecksums reader) {

@@ -42,6 +42,7 @@ public final class ReplicaStores {
     private StoreDisposal disposal = StoreDisposal.IMMEDIATE;
     private final BackupPins pins = new BackupPins(store -> disposal.discard(store));
     private long index;
+    private boolean isCheckpointRequested;
 
     /** Creates an empty set that gets its stores from a factory. */
     public ReplicaStores(StoreFactory factory, BooleanSupplier isExporting) {
@@ -129,11 +130,23 @@ public final class ReplicaStores {
     /** Creates, alters and discards stores to match a catalog revision. Readers see one step. */
     public void update(CatalogEntry entry) {
         Catalog<Collection> next = collections.apply(entry, this::createOrAlter);
+        isCheckpointRequested |=
+                toleratesDamage() && !idsOf(collections.dropped()).containsAll(idsOf(next.dropped()));
         publish(
                 next,
                 collections.all().stream()
                         .filter(old -> next.byId(old.id()) == null)
                         .toList());
+    }
+
+    /**
+     * Returns whether a sole replica has dropped a collection since the last call. It can start without that collection's
+     * files once a checkpoint records the drop. Apply thread only.
+     */
+    public boolean takeCheckpointRequest() {
+        boolean wasRequested = isCheckpointRequested;
+        isCheckpointRequested = false;
+        return wasRequested;
     }
 
     private Collection createOrAlter(CollectionDefinition definition) {

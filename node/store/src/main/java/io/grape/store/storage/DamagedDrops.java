@@ -45,8 +45,11 @@ public final class DamagedDrops {
         droppedIds = dropped;
     }
 
-    /** Returns whether the replica can do without a store, given a failure that reports it as corrupt. */
-    public synchronized boolean tolerates(int storeId, Throwable failure) {
+    /**
+     * Returns whether a failure reports corruption that the replica can ignore, because it is a sole replica and the
+     * store's collection has been dropped or removed. Lists the collection if it is dropped.
+     */
+    public synchronized boolean tolerate(int storeId, Throwable failure) {
         Throwable corruption = Quarantine.findCorruption(failure);
         if (corruption == null
                 || !isSoleReplica.getAsBoolean()
@@ -93,7 +96,8 @@ public final class DamagedDrops {
         }
     }
 
+    /** This severity leaves the checkpoint valid, so a restart succeeds if the files have been put back. */
     private static FaultException corruption(String message) {
-        return new FaultException(FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, message, null);
+        return new FaultException(FaultException.Severity.FAIL_GROUP, ErrorCode.DATA_CORRUPT, message, null);
     }
 }

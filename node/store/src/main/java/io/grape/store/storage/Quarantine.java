@@ -52,7 +52,7 @@ public final class Quarantine {
 
     /** Like {@link #enterIfCorrupt(Throwable)}, for a failure of one store, which may be among the {@link DamagedDrops}. */
     public boolean enterIfCorrupt(int storeId, Throwable failure) {
-        return damagedDrops.tolerates(storeId, failure) || enterIfCorrupt(failure);
+        return damagedDrops.tolerate(storeId, failure) || enterIfCorrupt(failure);
     }
 
     /** Returns the first link in a chain of causes that reports corruption, or null. */

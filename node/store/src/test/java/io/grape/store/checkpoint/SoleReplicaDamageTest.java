@@ -9,6 +9,7 @@ import io.grape.store.catalog.CatalogEditor;
 import io.grape.store.replica.CheckpointCluster;
 import io.grape.store.replica.CheckpointReplica;
 import io.grape.store.request.DamagedPoints;
+import io.grape.store.state.StateCodec;
 import io.grape.vectors.model.DamagedPointException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -75,12 +76,16 @@ class SoleReplicaDamageTest {
             CheckpointReplica first = cluster.start(1);
             cluster.createCollection("b");
             edit(first, editor -> editor.drop(1, new Drop(Instant.EPOCH, Instant.EPOCH)));
-            cluster.write(2, 0, 1);
-            cluster.stop(1);
+            cluster.runUntil(
+                    "a checkpoint of the drop",
+                    () -> StateCodec.droppedIds(
+                                    first.checkpoints().newest().manifest().state())
+                            .contains(1));
+            cluster.kill(1);
             Files.delete(directory.resolve("n1/collections/1/payload-0"));
 
             CheckpointReplica second = cluster.start(1);
-            cluster.write(2, 1, 30);
+            cluster.write(2, 0, 30);
             cluster.stop(1);
 
             CheckpointReplica third = cluster.start(1);
