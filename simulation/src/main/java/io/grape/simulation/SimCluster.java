@@ -517,7 +517,7 @@ final class SimCluster implements AutoCloseable {
         return IntStream.range(1, groups)
                 .filter(groupId -> placement.isRegistered(groupId, node.nodeId()))
                 .boxed()
-                .flatMap(groupId -> node.state(groupId).stores().collections().all().stream())
+                .flatMap(groupId -> node.state(groupId).stores().collections().allIncludingDropped().stream())
                 .mapToLong(collection -> collection.store().size())
                 .sum();
     }

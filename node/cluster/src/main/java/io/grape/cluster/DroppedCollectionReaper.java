@@ -110,7 +110,7 @@ public final class DroppedCollectionReaper implements Agent {
         boolean isMemoryShort = memory.usedPercent() >= MAX_MEMORY_PERCENT;
         Set<Integer> requested = new HashSet<>();
         for (CollectionDescriptor collection : catalog.dropped()) {
-            long freeingBytes = bytesOf(id -> catalog.byId(id) == null || requested.contains(id));
+            long freeingBytes = bytesOf(id -> catalog.byIdIncludingDropped(id) == null || requested.contains(id));
             // The memory that a collection uses is unknown, so each removal waits for the effect of the last.
             boolean isShort = budget.disk().isNearReserve(diskBytes - freeingBytes)
                     || budget.checkCapacity(headroomBytes - freeingBytes) != ErrorCode.OK
@@ -133,7 +133,7 @@ public final class DroppedCollectionReaper implements Agent {
             return "its retention has ended";
         }
         for (HostedGroup group : groups.dataGroups()) {
-            Collection local = group.data().catalog().byId(collection.id());
+            Collection local = group.data().catalog().byIdIncludingDropped(collection.id());
             if (local != null && isDamaged(group, local)) {
                 return "it is damaged";
             }

@@ -131,7 +131,7 @@ class SelfRepairSystemTest {
         LocalReplicas.Replica diverged = replicaWithRole(isLeader);
         // No write is in progress, so this thread can act as a faulty apply thread. All checksums stay valid.
         CollectionStore store = Objects.requireNonNull(
-                        diverged.hosted().state().stores().collections().byId(points.id()))
+                        diverged.hosted().state().stores().collections().byIdIncludingDropped(points.id()))
                 .store();
         assertThat(store.delete(0, 7)).isTrue();
         store.publish();

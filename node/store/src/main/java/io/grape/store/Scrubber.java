@@ -66,7 +66,7 @@ public final class Scrubber implements Agent {
                 group.state()
                         .stores()
                         .collections()
-                        .all()
+                        .allIncludingDropped()
                         .forEach(collection -> remaining.add(maxBytes -> step(group, collection, maxBytes)));
             }
             remaining.addAll(otherFiles);

@@ -216,7 +216,7 @@ final class MigrationChecker {
     }
 
     private static Set<ColumnKey> columns(StateMachine state) {
-        return state.stores().collections().all().stream()
+        return state.stores().collections().allIncludingDropped().stream()
                 .flatMap(collection ->
                         collection.columns().stream().map(column -> new ColumnKey(collection.id(), column.id())))
                 .collect(Collectors.toSet());
@@ -239,7 +239,7 @@ final class MigrationChecker {
     private Content content(int shard, StateMachine state) {
         long rows = 0;
         long hash = 0;
-        for (Collection collection : state.stores().collections().all()) {
+        for (Collection collection : state.stores().collections().allIncludingDropped()) {
             try (PointReader reader = collection.store().newReader()) {
                 for (PointReader.IterationResult visit = reader.next(1);
                         visit != PointReader.IterationResult.END;
@@ -323,7 +323,7 @@ final class MigrationChecker {
                                 + groupId + ": " + shards.views(shard));
             }
         }
-        for (Collection collection : state.stores().collections().all()) {
+        for (Collection collection : state.stores().collections().allIncludingDropped()) {
             checkRows(nodeId, groupId, table, collection);
         }
     }

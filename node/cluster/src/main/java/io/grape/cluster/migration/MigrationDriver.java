@@ -457,7 +457,7 @@ public final class MigrationDriver implements PeriodicTask {
     /** Returns whether every collection can hold its incoming rows, besides the writes in flight. */
     private static boolean hasCapacity(DataStateMachine destination) {
         OwnedShards shards = destination.shards();
-        for (Collection collection : destination.catalog().all()) {
+        for (Collection collection : destination.catalog().allIncludingDropped()) {
             long points = shards.incomingRows(collection);
             CollectionStore store = collection.store();
             long pendingBytes = destination.pendingWrites().bytes();

@@ -45,7 +45,7 @@ record MonitoredReplica(HostedGroup group, ShardRowCounter rows, GroupLoads load
     }
 
     private static long liveBytes(HostedGroup group) {
-        return group.data().catalog().all().stream()
+        return group.data().catalog().allIncludingDropped().stream()
                 .mapToLong(collection -> collection.store().liveBytes())
                 .sum();
     }

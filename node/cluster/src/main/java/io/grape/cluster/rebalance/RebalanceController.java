@@ -251,7 +251,7 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
 
     /** Shards of hashed ids only appear uneven, while measurements lag behind an import, a move or an election. */
     private UnitStats evenUnlessKeyed(UnitStats measured) {
-        boolean hasShardKeys = groups.metadata().state().catalog().all().stream()
+        boolean hasShardKeys = groups.metadata().state().catalog().allIncludingDropped().stream()
                 .anyMatch(collection -> collection.schema().sharding() == Sharding.BY_KEY);
         return hasShardKeys ? measured : measured.assumingEvenSizes();
     }

@@ -263,7 +263,7 @@ public final class ClusterRecovery {
                             == SetCatalogDecoder.TEMPLATE_ID) {
                 CatalogEntry change = CatalogEntry.decode(entry.payload(), 0);
                 List<Integer> known = change.unchanged().stream()
-                        .filter(id -> metadata.catalog().byId(id) != null)
+                        .filter(id -> metadata.catalog().byIdIncludingDropped(id) != null)
                         .toList();
                 metadata.setCatalog(
                         new CatalogEntry(change.revision(), change.nextCollectionId(), change.changed(), known));
@@ -302,7 +302,7 @@ public final class ClusterRecovery {
         byte[] membership = new byte[encoded.capacity()];
         encoded.getBytes(0, membership);
         List<StoreSection> stores = new ArrayList<>();
-        for (Collection collection : machine.stores().collections().all()) {
+        for (Collection collection : machine.stores().collections().allIncludingDropped()) {
             MappedStore store = MappedStore.of(collection.store());
             stores.add(new StoreSection(collection.id(), 0, store.points().captureManifest(index), new int[0][]));
         }

@@ -187,7 +187,7 @@ final class GroupRecovery implements AutoCloseable {
         Map<Integer, Long> storedThrough = new HashMap<>();
         machine().load(lastIndex, metadata.saveForRecovery(owned.save()), id -> {
             CollectionDescriptor collection =
-                    Objects.requireNonNull(metadata.catalog().byId(id));
+                    Objects.requireNonNull(metadata.catalog().byIdIncludingDropped(id));
             List<Column> columns = collection.columns();
             StoreImage image = latestImage(id, columns);
             if (image != null) {
@@ -285,7 +285,7 @@ final class GroupRecovery implements AutoCloseable {
 
     /** Removes the points that are damaged or that the final table assigns to another group, and reports the losses. */
     void finish(ShardTable table) {
-        for (Collection collection : machine().catalog().all()) {
+        for (Collection collection : machine().catalog().allIncludingDropped()) {
             RecoveredStore store = store(collection.id());
             store.forEachId(id -> {
                 int shard = table.shardOf(collection.id(), id.high(), id.low());

@@ -93,7 +93,7 @@ class CatalogPropagatorTest {
     }
 
     private List<String> names(int groupId) {
-        return machines.get(groupId).catalog().all().stream()
+        return machines.get(groupId).catalog().allIncludingDropped().stream()
                 .map(CollectionDescriptor::name)
                 .toList();
     }

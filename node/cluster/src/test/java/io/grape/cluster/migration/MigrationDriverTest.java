@@ -234,7 +234,7 @@ abstract class MigrationDriverTest {
         CollectionSchema schema = machines.get(1)
                 .stores()
                 .collections()
-                .byId(1)
+                .byIdIncludingDropped(1)
                 .schema()
                 .withVector("tokens", VectorSpec.multi(1024, io.grape.model.schema.Metric.DOT));
         setSchema(8, schema);
@@ -326,7 +326,7 @@ abstract class MigrationDriverTest {
     }
 
     CollectionStore store(int groupId) {
-        return machines.get(groupId).stores().collections().byId(1).store();
+        return machines.get(groupId).stores().collections().byIdIncludingDropped(1).store();
     }
 
     @Test
@@ -356,7 +356,7 @@ abstract class MigrationDriverTest {
         proposeToSource(GroupMigrationAction.SEAL);
         commit();
         // Any read from a closed store throws.
-        machines.get(1).stores().collections().all().getFirst().store().close();
+        machines.get(1).stores().collections().allIncludingDropped().getFirst().store().close();
 
         proposeToSource(GroupMigrationAction.SEAL);
 
@@ -394,7 +394,7 @@ abstract class MigrationDriverTest {
             machines.get(groupId).apply(++appliedIndexes[groupId], EntryType.COMMAND.value(), buffer, 0, length);
         }
         CollectionStore sourceStore =
-                machines.get(1).stores().collections().all().getFirst().store();
+                machines.get(1).stores().collections().allIncludingDropped().getFirst().store();
         Column column = sourceStore.writerView().columns().getFirst();
         LongStream.iterate(0, id -> id + 1)
                 .filter(id -> shards.contains(router.table().shardOf(1, 0, id)))
@@ -416,7 +416,7 @@ abstract class MigrationDriverTest {
         assertThat(machines.get(owner)
                         .stores()
                         .collections()
-                        .all()
+                        .allIncludingDropped()
                         .getFirst()
                         .store()
                         .size())

@@ -198,7 +198,7 @@ public final class LocalReplicas {
     private String collectionName(int id) {
         Replica metadata = byId.get(HostedGroups.METADATA);
         CollectionDescriptor collection =
-                metadata == null ? null : metadata.hosted().state().catalog().byId(id);
+                metadata == null ? null : metadata.hosted().state().catalog().byIdIncludingDropped(id);
         return collection == null ? "#" + id : collection.name();
     }
 

@@ -206,7 +206,7 @@ public final class LogChangeReader implements ChangeReader {
     /** Returns whether the frame just copied belongs to an existing collection that the caller may access. */
     private boolean isInScope(Principal caller, int length) {
         CollectionDescriptor collection = page.write.tryWrap(page.frames, page.bytes, length)
-                ? group.state().catalog().byId(page.write.collectionId())
+                ? group.state().catalog().byIdIncludingDropped(page.write.collectionId())
                 : null;
         return collection != null && caller.mayAccess(collection.name());
     }

@@ -170,7 +170,7 @@ public record AdminAction(long correlationId, Operation operation, String target
     }
 
     private static String collection(RequestView request, Catalog<?> catalog) {
-        CollectionDescriptor collection = catalog.byId(request.collectionId());
+        CollectionDescriptor collection = catalog.byIdIncludingDropped(request.collectionId());
         return collection == null ? "collection id " + request.collectionId() : collection.name();
     }
 }

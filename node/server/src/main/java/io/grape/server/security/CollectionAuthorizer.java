@@ -63,7 +63,7 @@ public final class CollectionAuthorizer {
 
     @HotPath
     private static ErrorCode authorizeId(Principal principal, RequestView request, Catalog<?> catalog) {
-        CollectionDescriptor collection = catalog.byId(request.collectionId());
+        CollectionDescriptor collection = catalog.byIdIncludingDropped(request.collectionId());
         if (collection == null) {
             // Ids are not reused, so the handler can report a dropped one. A later id could exist by the time it runs.
             return ShardHash.serialNumber(request.collectionId()) < catalog.nextCollectionId()
@@ -75,7 +75,7 @@ public final class CollectionAuthorizer {
 
     /** A live collection is authorized by its id. */
     private static boolean mayPurge(Principal principal, RequestView request, Catalog<?> catalog) {
-        return catalog.byId(request.collectionId()) != null
+        return catalog.byIdIncludingDropped(request.collectionId()) != null
                 || principal.mayAccess(PurgeRequest.of(request).name());
     }
 

@@ -75,7 +75,7 @@ public final class Catalog<C extends CollectionDescriptor> {
 
     /** Returns the live or dropped collection with the given id, or null. */
     @HotPath
-    public @Nullable C byId(int id) {
+    public @Nullable C byIdIncludingDropped(int id) {
         return byId.get(id);
     }
     /** Returns the collection with the given id, or null if there is none or it has been dropped. */
@@ -100,7 +100,7 @@ public final class Catalog<C extends CollectionDescriptor> {
         return byName.get(name);
     }
     /** Returns the live and dropped collections by ascending id. */
-    public List<C> all() {
+    public List<C> allIncludingDropped() {
         return all;
     }
     /** Returns the number of live collections. */
@@ -136,7 +136,7 @@ public final class Catalog<C extends CollectionDescriptor> {
     /** Returns the catalog that an entry describes. The factory is called for each new or changed definition. */
     public Catalog<C> apply(CatalogEntry entry, Function<CollectionDefinition, C> factory) {
         List<C> collections = new ArrayList<>();
-        entry.unchanged().forEach(id -> collections.add(Objects.requireNonNull(byId(id), "unchanged collection")));
+        entry.unchanged().forEach(id -> collections.add(Objects.requireNonNull(byIdIncludingDropped(id), "unchanged collection")));
         entry.changed().forEach(definition -> collections.add(factory.apply(definition)));
         return new Catalog<>(entry.revision(), entry.nextCollectionId(), collections);
     }

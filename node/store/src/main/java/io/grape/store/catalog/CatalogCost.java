@@ -65,7 +65,7 @@ public final class CatalogCost {
     }
 
     private static long countedValues(Catalog<?> catalog, int id) {
-        CollectionDescriptor collection = catalog.byId(id);
+        CollectionDescriptor collection = catalog.byIdIncludingDropped(id);
         return collection == null ? 0 : countedValues(collection.definition());
     }
 

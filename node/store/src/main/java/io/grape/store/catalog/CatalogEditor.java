@@ -62,7 +62,7 @@ public final class CatalogEditor {
         this.revision = revision;
         this.maxCollections = maxCollections;
         this.nextCollectionId = base.nextCollectionId();
-        for (CollectionDescriptor collection : base.all()) {
+        for (CollectionDescriptor collection : base.allIncludingDropped()) {
             unchanged.add(collection.id());
             encodedBytes.put(collection.id(), collection.encodedDefinition().length);
         }
@@ -104,7 +104,7 @@ public final class CatalogEditor {
 
     /** Removes a dropped collection, unless it has been brought back since the given revision of its definition. */
     public void removeDropped(int id, long droppedRevision) {
-        CollectionDescriptor collection = base.byId(id);
+        CollectionDescriptor collection = base.byIdIncludingDropped(id);
         if (collection != null
                 && collection.definition().isDropped()
                 && collection.definition().revision() == droppedRevision) {
@@ -114,7 +114,7 @@ public final class CatalogEditor {
 
     /** Brings a dropped collection back. Under its former name, it also regains those of its aliases that are free. */
     public void undrop(int id, String name) {
-        CollectionDescriptor old = base.byId(id);
+        CollectionDescriptor old = base.byIdIncludingDropped(id);
         if (old == null || !old.definition().isDropped()) {
             throw new GrapeException(
                     ErrorCode.UNKNOWN_COLLECTION,
@@ -247,7 +247,7 @@ public final class CatalogEditor {
 
     /** Returns the new revision, or null if nothing changed. The oldest dropped collections make room for it. */
     public @Nullable CatalogEntry finish() {
-        if (changed.isEmpty() && unchanged.size() == base.all().size()) {
+        if (changed.isEmpty() && unchanged.size() == base.allIncludingDropped().size()) {
             return null;
         }
         while (!droppedIds.isEmpty() && exceedsLimit()) {
@@ -261,7 +261,7 @@ public final class CatalogEditor {
 
     /** Returns the names of the dropped collections that {@link #finish} removed to make room. */
     public List<String> evictedNames() {
-        return base.all().stream()
+        return base.allIncludingDropped().stream()
                 .filter(collection -> evictedIds.contains(collection.id()))
                 .map(CollectionDescriptor::name)
                 .toList();

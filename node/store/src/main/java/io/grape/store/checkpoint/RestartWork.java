@@ -75,7 +75,7 @@ final class RestartWork {
 
     /** A restart would load the saved schema first, and discard the indexes that were built for the present one. */
     private boolean isLargeAndRedefined(Collection collection) {
-        Collection earlier = saved.byId(collection.id());
+        Collection earlier = saved.byIdIncludingDropped(collection.id());
         return earlier != null
                 && earlier.definition().revision() != collection.definition().revision()
                 && collection.store().size() >= LoadTracker.LARGE_LOAD_ROWS;

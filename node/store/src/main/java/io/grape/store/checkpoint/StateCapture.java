@@ -39,7 +39,7 @@ public record StateCapture(
 
     /** Requests that the index builder make all changed graphs durable. */
     static void requestIndexCheckpoints(StateMachine machine) {
-        for (Collection collection : machine.stores().collections().all()) {
+        for (Collection collection : machine.stores().collections().allIncludingDropped()) {
             MappedStore.of(collection.store()).collection().requestIndexCheckpoint();
         }
     }

@@ -62,7 +62,7 @@ public record StoreSection(int collectionId, long installedAt, StoreManifest man
 
     /** Returns the open store of this section, or null if its collection has since been dropped or compacted. */
     public @Nullable MappedStore findStore(Catalog<Collection> collections) {
-        Collection collection = collections.byId(collectionId);
+        Collection collection = collections.byIdIncludingDropped(collectionId);
         MappedStore store = collection == null ? null : MappedStore.of(collection.store());
         return store != null && store.directoryName().equals(directoryName()) ? store : null;
     }

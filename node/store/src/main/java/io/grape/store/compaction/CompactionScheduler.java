@@ -151,7 +151,7 @@ public final class CompactionScheduler {
         } catch (DamagedPointException damage) {
             // The store has recorded the point, and is not due again while that is damaged.
             Collection requested =
-                    request == null ? null : machine.stores().collections().byId(request.collectionId());
+                    request == null ? null : machine.stores().collections().byIdIncludingDropped(request.collectionId());
             if (request != null && requested != null) {
                 request.outcome().completeExceptionally(DamagedPoints.error(requested, damage));
             }
@@ -201,7 +201,7 @@ public final class CompactionScheduler {
         }
         request = machine.stores().compactionRequests().next();
         Collection collection =
-                request == null ? null : machine.stores().collections().byId(request.collectionId());
+                request == null ? null : machine.stores().collections().byIdIncludingDropped(request.collectionId());
         if (collection != null) {
             MappedStore mapped = MappedStore.of(collection.store());
             releaseJournalSpace.run();
@@ -277,7 +277,7 @@ public final class CompactionScheduler {
     }
 
     private int advance(Job job, long nowNs) {
-        Collection collection = machine.stores().collections().byId(job.collectionId());
+        Collection collection = machine.stores().collections().byIdIncludingDropped(job.collectionId());
         // A requested compaction continues after a drop, because its client relies on the old files being gone.
         if (collection == null
                 || (collection.definition().isDropped() && request == null)

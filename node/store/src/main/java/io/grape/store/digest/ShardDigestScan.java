@@ -41,7 +41,7 @@ final class ShardDigestScan implements AutoCloseable {
                 digests.put(shard, new RowDigest());
             }
         }
-        for (Collection collection : catalog.all()) {
+        for (Collection collection : catalog.allIncludingDropped()) {
             StoreView view = collection.store().newView();
             remaining.add(new Cursor(collection, view, view.begin().sequence()));
             view.end();

@@ -140,7 +140,7 @@ public final class ShardRowCounter implements AutoCloseable {
      */
     private static long fingerprint(Catalog<Collection> current) {
         long hash = 1;
-        for (Collection collection : current.all()) {
+        for (Collection collection : current.allIncludingDropped()) {
             CollectionStore store = collection.store();
             hash = ((hash * 31 + collection.id()) * 31 + store.stateHash()) * 31 + System.identityHashCode(store);
         }
@@ -173,14 +173,14 @@ public final class ShardRowCounter implements AutoCloseable {
         isScanning = true;
         lastFingerprint = fingerprint(current);
         int knownStores = 0;
-        for (Collection collection : current.all()) {
+        for (Collection collection : current.allIncludingDropped()) {
             knownStores += counters.containsKey(collection.store()) ? 1 : 0;
         }
         if (knownStores < counters.size()) {
             counters.clear();
             totals.reset(0);
         }
-        for (Collection collection : current.all()) {
+        for (Collection collection : current.allIncludingDropped()) {
             scannedId = collection.id();
             CollectionStore store = collection.store();
             StoreCounter counter = counters.computeIfAbsent(store, _ -> new StoreCounter(collection.id()));

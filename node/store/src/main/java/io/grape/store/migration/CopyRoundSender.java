@@ -85,7 +85,7 @@ public final class CopyRoundSender implements AutoCloseable {
         this.scope = scope;
         this.plan = plan;
         if (plan.from() == 0) {
-            pendingCollections.addAll(source.catalog().all());
+            pendingCollections.addAll(source.catalog().allIncludingDropped());
         }
     }
 
@@ -219,7 +219,7 @@ public final class CopyRoundSender implements AutoCloseable {
     }
 
     private void putChanged(Change point) {
-        Collection collection = source.catalog().byId(point.collectionId());
+        Collection collection = source.catalog().byIdIncludingDropped(point.collectionId());
         if (collection == null) {
             return;
         }

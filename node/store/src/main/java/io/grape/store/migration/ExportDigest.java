@@ -58,9 +58,9 @@ public final class ExportDigest implements AutoCloseable {
      */
     public boolean advance() {
         Catalog<Collection> current = catalog.get();
-        stores.keySet().stream().filter(id -> current.byId(id) == null).toList().forEach(this::forget);
+        stores.keySet().stream().filter(id -> current.byIdIncludingDropped(id) == null).toList().forEach(this::forget);
         budget = STEP_COST;
-        for (Collection collection : current.all()) {
+        for (Collection collection : current.allIncludingDropped()) {
             try {
                 if (!stores.computeIfAbsent(collection.id(), _ -> new StoreDigest(collection))
                         .advance(collection.store())) {

@@ -105,7 +105,7 @@ public final class InPlaceImport {
         }
         receivedCost += MigrationLimits.cost(body.capacity());
         // The sender waits for this group's catalog, so an unknown collection has been dropped.
-        Collection collection = group.catalog().byId(header.collectionId());
+        Collection collection = group.catalog().byIdIncludingDropped(header.collectionId());
         if (collection != null) {
             write(collection, header.kind() == ChunkRows.DELETED);
             written.add(collection.store());

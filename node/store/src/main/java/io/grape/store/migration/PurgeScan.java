@@ -45,7 +45,7 @@ public final class PurgeScan implements AutoCloseable {
     public PurgeScan(ShardScope scope, Catalog<Collection> catalog, int batchRows) {
         this.scope = scope;
         this.batchRows = batchRows;
-        this.remaining = new ArrayDeque<>(catalog.all());
+        this.remaining = new ArrayDeque<>(catalog.allIncludingDropped());
     }
 
     /**
@@ -55,7 +55,7 @@ public final class PurgeScan implements AutoCloseable {
      * @throws VectorsException with {@code STORE_CLOSED} if a store was discarded; the caller must start a new scan
      */
     public State step(Catalog<Collection> catalog) {
-        if (!remaining.isEmpty() && catalog.byId(remaining.element().id()) == null) {
+        if (!remaining.isEmpty() && catalog.byIdIncludingDropped(remaining.element().id()) == null) {
             batch.clear();
             isBatchComplete = false;
             isAtEnd = true;

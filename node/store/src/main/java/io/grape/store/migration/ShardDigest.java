@@ -26,7 +26,7 @@ public final class ShardDigest {
     /** Returns the parts that exist in a catalog. Apply thread only. */
     public static Set<Long> partsOf(Catalog<Collection> catalog) {
         Set<Long> parts = new TreeSet<>();
-        for (Collection collection : catalog.all()) {
+        for (Collection collection : catalog.allIncludingDropped()) {
             parts.add(part(collection.id(), Row.PAYLOAD));
             collection.store().writerView().columns().forEach(column -> parts.add(part(collection.id(), column.id())));
         }

@@ -345,7 +345,7 @@ public final class OwnedShards {
     /** A delayed command has no effect, because the shard may have returned since. */
     private void purgeRows(PurgeRowsDecoder command) {
         SourceView state = shards.source(command.shard());
-        Collection collection = rows().catalog().byId(command.collectionId());
+        Collection collection = rows().catalog().byIdIncludingDropped(command.collectionId());
         if (collection != null
                 && state.isPurgePending()
                 && state.ownership().closedThrough() == command.migrationId()) {

@@ -63,7 +63,7 @@ final class ListCollectionsHandler implements ReadHandler {
         Map<Integer, List<String>> automatic = new TreeMap<>();
         for (CollectionDescriptor collection : all) {
             byte[] definition = collection.encodedDefinition();
-            Collection local = stored.byId(collection.id());
+            Collection local = stored.byIdIncludingDropped(collection.id());
             long points = local == null ? 0 : VisiblePoints.count(group.data(), local.id(), meter);
             entries.next()
                     .collectionId(collection.id())

@@ -93,7 +93,7 @@ final class StoreReaderCache<R> {
     @SuppressWarnings("ReferenceEquality") // detects a replaced store
     private boolean isCurrent(Entry<R> entry) {
         HostedGroup group = groups.get(entry.groupId());
-        Collection current = group == null ? null : group.data().catalog().byId(entry.collectionId());
+        Collection current = group == null ? null : group.data().catalog().byIdIncludingDropped(entry.collectionId());
         return current != null && current.store() == entry.store();
     }
 }

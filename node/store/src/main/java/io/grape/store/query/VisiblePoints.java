@@ -35,13 +35,13 @@ public final class VisiblePoints {
         OwnedShards owned = data.shards();
         while (true) {
             ReadableShards readable = owned.readableShards();
-            Collection collection = data.catalog().byId(collectionId);
+            Collection collection = data.catalog().byIdIncludingDropped(collectionId);
             if (collection == null) {
                 return 0;
             }
             long points = count(data, collection, readable, meter);
             if (readable == owned.readableShards()
-                    && collection == data.catalog().byId(collectionId)) {
+                    && collection == data.catalog().byIdIncludingDropped(collectionId)) {
                 return points;
             }
         }
@@ -70,7 +70,7 @@ public final class VisiblePoints {
     /** Returns whether every live row of a data group is a visible point. */
     static boolean areAllRows(DataStateMachine data) {
         return data.catalog().dropped().isEmpty()
-                && data.catalog().all().stream()
+                && data.catalog().allIncludingDropped().stream()
                         .allMatch(collection ->
                                 areAllRows(collection, data.shards().readableShards()));
     }

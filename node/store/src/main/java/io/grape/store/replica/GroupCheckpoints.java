@@ -372,7 +372,7 @@ public final class GroupCheckpoints implements AutoCloseable {
      */
     public ReplicaPurge newPurge(PurgeRequest request, GroupCheckpoints metadata) {
         IntPredicate isPurged = id -> id == request.collectionId()
-                || metadata.setup.machine().catalog().byId(id) == null;
+                || metadata.setup.machine().catalog().byIdIncludingDropped(id) == null;
         return new ReplicaPurge(
                 request, isPurged, setup, directory, checkpointer, compactions, () -> applied.getAsLong());
     }

@@ -127,7 +127,7 @@ public final class ReplicaPurge {
     private void start() {
         isStarted = true;
         startIndex = appliedIndex.getAsLong();
-        for (Collection collection : stores.collections().all()) {
+        for (Collection collection : stores.collections().allIncludingDropped()) {
             if (isPurged.test(collection.id())) {
                 pending.put(new SecureRandom().nextLong(), collection.id());
             }

@@ -91,7 +91,7 @@ public final class LogRetention {
 
     /** Counts only this group's records, because the journal reclaims those of other groups between them. */
     private boolean tryKeep(GroupLog log, long firstNeeded) {
-        long storeBytes = stores.collections().all().stream()
+        long storeBytes = stores.collections().allIncludingDropped().stream()
                 .mapToLong(collection -> collection.store().liveBytes())
                 .sum();
         long maxBytes = storeBytes * MAX_PERCENT_OF_STORES / 100;

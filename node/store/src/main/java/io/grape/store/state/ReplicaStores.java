@@ -93,7 +93,7 @@ public final class ReplicaStores {
     /** Returns the stores of the collections and the {@link StagingStores}, by ascending id. */
     public Map<Integer, CollectionStore> byId() {
         Map<Integer, CollectionStore> all = new TreeMap<>(staging.all());
-        collections.all().forEach(collection -> all.put(collection.id(), collection.store()));
+        collections.allIncludingDropped().forEach(collection -> all.put(collection.id(), collection.store()));
         return all;
     }
 
@@ -116,7 +116,7 @@ public final class ReplicaStores {
     /** Returns the number of live rows in all collections, including hidden ones and key records. */
     public long points() {
         long points = 0;
-        for (Collection collection : collections.all()) {
+        for (Collection collection : collections.allIncludingDropped()) {
             points += collection.store().size();
         }
         return points;
@@ -134,8 +134,8 @@ public final class ReplicaStores {
                 toleratesDamage() && !idsOf(collections.dropped()).containsAll(idsOf(next.dropped()));
         publish(
                 next,
-                collections.all().stream()
-                        .filter(old -> next.byId(old.id()) == null)
+                collections.allIncludingDropped().stream()
+                        .filter(old -> next.byIdIncludingDropped(old.id()) == null)
                         .toList());
     }
 
@@ -150,7 +150,7 @@ public final class ReplicaStores {
     }
 
     private Collection createOrAlter(CollectionDefinition definition) {
-        Collection existing = collections.byId(definition.id());
+        Collection existing = collections.byIdIncludingDropped(definition.id());
         List<Column> columns = StorageColumns.columns(definition.schema());
         if (existing != null && !existing.columns().equals(columns)) {
             existing.store().setColumns(columns);
@@ -165,7 +165,7 @@ public final class ReplicaStores {
         damagedDrops.clear();
         publish(
                 collections.apply(saved, definition -> new Collection(definition, storesById.apply(definition.id()))),
-                collections.all());
+                collections.allIncludingDropped());
     }
 
     /** Replaces a collection's store with one that holds the same points, and discards the old one. Call between entries. */
@@ -182,7 +182,7 @@ public final class ReplicaStores {
 
     /** Adds the current state to the history of each collection. */
     public void recordSequences() {
-        collections.all().forEach(collection -> collection.recordSequence(index));
+        collections.allIncludingDropped().forEach(collection -> collection.recordSequence(index));
     }
 
     /** Discards all stores of a replica that is being deleted. */
@@ -193,7 +193,7 @@ public final class ReplicaStores {
     private void publish(Catalog<Collection> next, List<Collection> discarded) {
         damagedDrops.onCatalog(idsOf(next.live()), idsOf(next.dropped()));
         discarded.forEach(collection -> disposal.beforeDiscard(collection.store()));
-        for (Collection collection : next.all()) {
+        for (Collection collection : next.allIncludingDropped()) {
             collection.store().setDamagePolicy(damagePolicy);
             collection.store().setIndexingPaused(collection.definition().isDropped());
             collection.store().payloadIndex().define(collection.schema());

@@ -101,7 +101,7 @@ public final class StateCodec {
             long updatedBytes,
             StateLimits limits) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096 + commands.length);
-        List<? extends CollectionDescriptor> collections = catalog.all();
+        List<? extends CollectionDescriptor> collections = catalog.allIncludingDropped();
         int position = putInt(out, 0, catalog.nextCollectionId());
         position = putInt(out, position, VERSION);
         out.putLong(position, catalog.revision(), ByteOrder.LITTLE_ENDIAN);

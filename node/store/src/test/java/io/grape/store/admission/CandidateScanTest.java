@@ -192,7 +192,7 @@ class CandidateScanTest {
     }
 
     private Collection collection() {
-        return replica.machine.catalog().byId(1);
+        return replica.machine.catalog().byIdIncludingDropped(1);
     }
 
     private void load(int count, IntFunction<PointId> ids, int distinctValues) {

@@ -84,7 +84,7 @@ public final class GoldenLog implements AutoCloseable {
     String apply(String entry) throws IOException {
         byte[] frame = frameOf(entry);
         String reply = replica.apply(new UnsafeBuffer(frame), frame.length);
-        int definitions = Arrays.deepHashCode(replica.machine.catalog().all().stream()
+        int definitions = Arrays.deepHashCode(replica.machine.catalog().allIncludingDropped().stream()
                 .map(Collection::encodedDefinition)
                 .toArray());
         long hash = replica.hash();
@@ -271,7 +271,7 @@ public final class GoldenLog implements AutoCloseable {
     }
 
     private int idOf(String name) {
-        return replica.machine.catalog().all().stream()
+        return replica.machine.catalog().allIncludingDropped().stream()
                 .filter(collection -> collection.name().equals(name))
                 .findFirst()
                 .orElseThrow()
@@ -281,7 +281,7 @@ public final class GoldenLog implements AutoCloseable {
     private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {
         Row row = new Row()
                 .reset(0, 100, 1)
-                .putDense(replica.machine.catalog().byId(COLLECTION).defaultColumn(), new float[] {3, 4})
+                .putDense(replica.machine.catalog().byIdIncludingDropped(COLLECTION).defaultColumn(), new float[] {3, 4})
                 .putPayload(payload);
         UnsafeBuffer rows = new UnsafeBuffer(new byte[row.encodedLength()]);
         row.encode(rows, 0);

@@ -105,7 +105,7 @@ class KeyedUpdatesTest {
         OwnedShards shards = new OwnedShards(1, InitialShardTable.of(1, 1, List.of(1)));
         machine = new DataStateMachine(stores, new Recorder(), new StateLimits(10, 10), shards);
         submit(new Requests().create(1, 1, "c", SCHEMA));
-        store = machine.catalog().byId(COLLECTION).store();
+        store = machine.catalog().byIdIncludingDropped(COLLECTION).store();
         for (ShardKey key : List.of(A, B)) {
             Point withUuid = new Point(UUID_ID, Map.of(), Payloads.of(Map.of("n", 2)));
             assertThat(under(key, KeyChange.CREATE, Update.upsert(point(0, 1), withUuid)))

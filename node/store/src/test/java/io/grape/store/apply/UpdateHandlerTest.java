@@ -128,7 +128,7 @@ class UpdateHandlerTest {
                 new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(1))));
         Requests create = new Requests().create(1, 1, "c", SCHEMA);
         machine.apply(++index, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
-        store = machine.catalog().byId(1).store();
+        store = machine.catalog().byIdIncludingDropped(1).store();
         view = store.newView();
         shards.set(0, SHARDS);
     }
@@ -192,7 +192,7 @@ class UpdateHandlerTest {
     }
 
     private Column column(String name) {
-        Collection collection = machine.catalog().byId(1);
+        Collection collection = machine.catalog().byIdIncludingDropped(1);
         return collection.columns().get(collection.schema().column(name).id());
     }
 

@@ -62,7 +62,7 @@ class DroppedCollectionsTest {
         edit(editor -> editor.removeDropped(id, revision));
         assertThat(catalog.dropped()).hasSize(1);
         edit(editor -> editor.removeDropped(id, catalog.revision()));
-        assertThat(catalog.all()).isEmpty();
+        assertThat(catalog.allIncludingDropped()).isEmpty();
     }
 
     @Test

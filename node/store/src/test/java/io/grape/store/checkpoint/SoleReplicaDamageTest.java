@@ -60,7 +60,7 @@ class SoleReplicaDamageTest {
         try (CheckpointCluster cluster = stoppedReplica(0)) {
             CheckpointReplica first = cluster.start(1);
             flip("payload-0", 80);
-            first.machine().catalog().byId(1).store().scrub(Long.MAX_VALUE);
+            first.machine().catalog().byIdIncludingDropped(1).store().scrub(Long.MAX_VALUE);
             cluster.runUntil("the damage to be recorded", () -> hasDamagedBlock(first));
             cluster.kill(1);
             flip("payload-0", 80);
@@ -120,7 +120,7 @@ class SoleReplicaDamageTest {
     private static String damagedPoints(CheckpointReplica replica) {
         return DamagedPoints.describe(
                         replica.machine().quarantine(),
-                        replica.machine().catalog().byId(1))
+                        replica.machine().catalog().byIdIncludingDropped(1))
                 .orElse("");
     }
 

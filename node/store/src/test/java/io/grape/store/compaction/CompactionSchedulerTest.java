@@ -276,7 +276,7 @@ class CompactionSchedulerTest {
     }
 
     private MappedStore store() {
-        return (MappedStore) machine.catalog().byId(1).store();
+        return (MappedStore) machine.catalog().byIdIncludingDropped(1).store();
     }
 
     /** Fails while the original store is open, because it holds the directory lock. */

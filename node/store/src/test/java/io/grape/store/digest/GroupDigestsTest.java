@@ -159,7 +159,7 @@ class GroupDigestsTest {
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
         corruptVector.putFloat(0, -1f, ByteOrder.LITTLE_ENDIAN);
         Replica diverged = replicas.getLast();
-        ((MappedStore) diverged.machine.catalog().byId(1).store())
+        ((MappedStore) diverged.machine.catalog().byIdIncludingDropped(1).store())
                 .points()
                 .upsert(0, corruptId, corruptId + 2, corruptVector, 0, corruptVector, 0, 0);
         runCheck(task, 3 * INTERVAL_NS);
@@ -183,7 +183,7 @@ class GroupDigestsTest {
         runCheck(task, INTERVAL_NS);
         ShardContents before = leader.digests.contents();
 
-        CollectionStore store = leader.machine.catalog().byId(1).store();
+        CollectionStore store = leader.machine.catalog().byIdIncludingDropped(1).store();
         LongStream.range(0, POINTS).filter(id -> !isOwned(id)).forEach(id -> store.put(new Row().reset(0, id, 1)));
         store.publish();
         runCheck(task, 3 * INTERVAL_NS);
@@ -301,7 +301,7 @@ class GroupDigestsTest {
         Replica diverged = replicas.getLast();
         replicas.forEach(Replica::applyAll);
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
-        ((MappedStore) diverged.machine.catalog().byId(1).store())
+        ((MappedStore) diverged.machine.catalog().byIdIncludingDropped(1).store())
                 .points()
                 .upsert(0, firstOwnedId(), 1000, corruptVector, 0, corruptVector, 0, 0);
         ConsistencyCheckTask task = leaderTask(leader);

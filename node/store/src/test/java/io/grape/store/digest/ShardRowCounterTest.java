@@ -218,7 +218,7 @@ class ShardRowCounterTest {
         vector.putFloat(0, 5, ByteOrder.LITTLE_ENDIAN);
         vector.putFloat(Float.BYTES, sequence, ByteOrder.LITTLE_ENDIAN);
         compacted.points().upsert(0, 5, index, vector, 0, vector, 0, 0);
-        Collection points = Objects.requireNonNull(machine.catalog().byId(1));
+        Collection points = Objects.requireNonNull(machine.catalog().byIdIncludingDropped(1));
         assertThat(compacted.stateHash()).isEqualTo(points.store().stateHash());
         machine.stores().replace(points, compacted);
         Arrays.fill(deleted, 0);

@@ -35,7 +35,7 @@ class InPlaceImportTest {
         fixture = new StateMachineFixture(directory, 4);
         fixture.apply(new Requests().create(1, 1, "points", 2, Metric.DOT));
         group = new GroupRows(fixture.machine.stores(), null);
-        store = group.catalog().byId(COLLECTION).store();
+        store = group.catalog().byIdIncludingDropped(COLLECTION).store();
     }
 
     @AfterEach

@@ -91,7 +91,7 @@ class HiddenShardReadsTest {
 
         Requests create = new Requests().create(1, 1, "points", 1, Metric.EUCLIDEAN);
         apply(create.buffer(), create.length());
-        Collection points = state.catalog().byId(1);
+        Collection points = state.catalog().byIdIncludingDropped(1);
         for (int id = 0; id < POINTS; id++) {
             points.store().put(new Row().reset(0, id, 1).putDense(points.defaultColumn(), new float[] {id}));
         }

@@ -318,7 +318,7 @@ public final class CheckpointCluster implements AutoCloseable {
     }
 
     private static long stampOf(CheckpointReplica replica, int collectionId, long id) {
-        Collection collection = replica.machine().catalog().byId(collectionId);
+        Collection collection = replica.machine().catalog().byIdIncludingDropped(collectionId);
         if (collection == null) {
             return -1;
         }

@@ -126,7 +126,7 @@ class CheckpointTriggersTest {
         return MappedStore.of(replica.machine()
                         .stores()
                         .collections()
-                        .all()
+                        .allIncludingDropped()
                         .getFirst()
                         .store())
                 .collection();
