@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param idleStrategy idle strategy of the polling thread: {@code backoff}, {@code yield}, {@code sleep} or
  *     {@code busy-spin}
  * @param credentials opaque bytes for the node's authenticator, such as an API key
+ * @param missingQuorum see {@link Builder#failWithoutQuorum}
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record ClientConfig(
@@ -56,7 +58,8 @@ public record ClientConfig(
         boolean unorderedWrites,
         boolean pinned,
         String idleStrategy,
-        byte[] credentials) {
+        byte[] credentials,
+        IntFunction<@Nullable String> missingQuorum) {
 
     /**
      * The upper bound of {@link #maxInFlight()}, equal to the size of the cluster's per-client deduplication window.
@@ -153,6 +156,7 @@ public record ClientConfig(
         builder.pinned = pinned;
         builder.idleStrategy = idleStrategy;
         builder.credentials = credentials;
+        builder.missingQuorum = missingQuorum;
         return builder;
     }
 
@@ -172,6 +176,7 @@ public record ClientConfig(
         private boolean pinned;
         private String idleStrategy = "backoff";
         private byte[] credentials = new byte[0];
+        private IntFunction<@Nullable String> missingQuorum = groupId -> null;
 
         private Builder() {}
 
@@ -236,7 +241,7 @@ public record ClientConfig(
 
         /**
          * Sets the sequence number of the first write. When reusing a client id, pass the previous client's
-         * {@link GrapeClient#lastSequence()} plus one. Otherwise the cluster treats new writes as duplicates and does
+         * {@link SequencedWrites#lastSequence()} plus one. Otherwise the cluster treats new writes as duplicates and does
          * not apply them.
          *
          * @param value at least 1; the default is 1
@@ -358,6 +363,18 @@ public record ClientConfig(
         }
 
         /**
+         * Lets a client inside a node use that node's knowledge of quorums. A request that needs a leader and finds none
+         * then fails with {@code NO_QUORUM}, instead of waiting for its deadline.
+         *
+         * @param messageByGroup returns the error message for a group id, or null to keep waiting; must not block
+         * @return this builder
+         */
+        public Builder failWithoutQuorum(IntFunction<@Nullable String> messageByGroup) {
+            missingQuorum = messageByGroup;
+            return this;
+        }
+
+        /**
          * Validates the settings and creates the configuration.
          *
          * @return the configuration
@@ -379,7 +396,8 @@ public record ClientConfig(
                     unorderedWrites,
                     pinned,
                     idleStrategy,
-                    credentials);
+                    credentials,
+                    missingQuorum);
         }
     }
 }

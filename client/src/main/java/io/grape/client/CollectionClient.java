@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The threading, timeout, cancellation and error rules of {@link GrapeClient} apply.
  *
- * <p>Thread-safe. Obtain an instance from {@link GrapeClient#on}. It shares that client's resources and does not need
+ * <p>Thread-safe. Obtain an instance from {@link GrapeClient#collection(String)}. It shares that client's resources and does not need
  * to be closed.
  */
 public final class CollectionClient {
@@ -431,7 +431,7 @@ public final class CollectionClient {
         CollectionInfo collection = binding.resolve();
         // A linearizable read gives the positions that include every acknowledged write.
         return new CompactionCall(router, collection, rebuildsGraphs)
-                .run(client.on(collection).count().positions());
+                .run(client.collection(collection).count().positions());
     }
 
     /** Fetches the current schema, point count and indexing progress. */

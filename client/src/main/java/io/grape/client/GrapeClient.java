@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A thread-safe client for a Grape cluster. It owns a polling thread and network resources, so create one, share it,
@@ -117,6 +115,7 @@ public final class GrapeClient implements AutoCloseable {
         long clientId = config.clientId() != 0 ? config.clientId() : randomClientId(random);
         ClientCore core = Connector.open(config, clientId, random, isShared);
         core.setBulkLoad(config.bulkLoad());
+        core.failWithoutQuorum(config.missingQuorum());
         return new GrapeClient(
                 clientId, new RequestRouter(core, true, config.requestTimeout().toNanos()));
     }
@@ -157,12 +156,12 @@ public final class GrapeClient implements AutoCloseable {
      *     different schema, or {@code VALIDATION_FAILED} if an argument is invalid
      */
     public CollectionClient createCollection(String name, CollectionSchema schema) {
-        return on(catalog.create(name, schema, false));
+        return collection(catalog.create(name, schema, false));
     }
 
     /** Creates a collection, and fails with {@code COLLECTION_EXISTS} if the name is in use, whatever its schema. */
     public CollectionClient createNewCollection(String name, CollectionSchema schema) {
-        return on(catalog.create(name, schema, true));
+        return collection(catalog.create(name, schema, true));
     }
 
     /**
@@ -194,7 +193,7 @@ public final class GrapeClient implements AutoCloseable {
      *     is in use
      */
     public CollectionClient undropCollection(String name, String newName) {
-        return on(catalog.undrop(name, newName));
+        return collection(catalog.undrop(name, newName));
     }
 
     /** Returns all collections with their point counts, using a linearizable read. */
@@ -203,15 +202,16 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Looks up a collection. Each call queries the cluster, so reuse the result. Like that of {@link #createCollection}, it
-     * stays with this collection whichever names it has later; {@link #on(String)} follows the name instead.
+     * Looks up the collection that has a name now. Each call queries the cluster, so reuse the result. Like that of
+     * {@link #createCollection}, it stays with this collection whichever names it has later; {@link #collection(String)}
+     * follows the name instead.
      *
      * @param name the collection's name or an alias
      * @return the collection, whose {@link CollectionClient#info} has the counts of this lookup
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
      */
-    public CollectionClient collection(String name) {
-        return on(catalog.get(name));
+    public CollectionClient fixedCollection(String name) {
+        return collection(catalog.get(name));
     }
 
     /** Looks up a collection that may not exist, by name or alias. */
@@ -246,12 +246,12 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Returns the API for one collection, whichever names it has later.
+     * Like {@link #fixedCollection}, for a collection that has already been looked up.
      *
      * @param collection the target collection
      * @return a lightweight view that shares this client's resources
      */
-    public CollectionClient on(CollectionInfo collection) {
+    public CollectionClient collection(CollectionInfo collection) {
         return new CollectionClient(
                 this, router, new CollectionBinding(catalog, null, collection), ReadOptions.DEFAULT);
     }
@@ -261,19 +261,20 @@ public final class GrapeClient implements AutoCloseable {
      * switches, recreation and schema changes by any client, and each call uses exactly one collection.
      *
      * <p>The first call for a name blocks to look it up. After that, this method, queries and updates need no lookup
-     * until the name moves. Schema changes block for a lookup each time.
+     * until the name moves. Schema changes block for a lookup each time. {@link CollectionClient#info} can therefore be
+     * outdated; use {@link CollectionClient#describe} for the current schema and counts.
      *
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the lookup finds no collection
      */
-    public CollectionClient on(String name) {
+    public CollectionClient collection(String name) {
         return new CollectionClient(this, router, catalog.bind(name), ReadOptions.DEFAULT);
     }
 
     /**
-     * Like {@link #on(String)}, with a consistency level for the reads. Unless that is linearizable, the lookup needs no
+     * Like {@link #collection(String)}, with a consistency level for the reads. Unless that is linearizable, the lookup needs no
      * quorum either. Each call may block for a lookup, so keep the result.
      */
-    public CollectionClient on(String name, Consistency level) {
+    public CollectionClient collection(String name, Consistency level) {
         CollectionBinding binding =
                 level.equals(Consistency.LINEARIZABLE) ? catalog.bind(name) : catalog.bindLocally(name);
         return new CollectionClient(this, router, binding, ReadOptions.DEFAULT).withConsistency(level);
@@ -342,44 +343,9 @@ public final class GrapeClient implements AutoCloseable {
         return core.connectedNodeId();
     }
 
-    /**
-     * Lets a client inside a node use that node's knowledge of quorums. A request that needs a leader and finds none then
-     * fails with {@code NO_QUORUM}, instead of waiting for its deadline. Applies to all views of this client.
-     *
-     * @param reasonByGroup returns the error message for a group id, or null to keep waiting; must not block
-     */
-    public void failWithoutQuorum(IntFunction<@Nullable String> reasonByGroup) {
-        core.failWithoutQuorum(reasonByGroup);
-    }
-
     /** Returns the configured or generated id that the cluster uses to deduplicate this client's writes. */
     public long clientId() {
         return clientId;
-    }
-
-    /**
-     * Returns the highest sequence number assigned to a write, or {@link ClientConfig#firstSequence()} minus one if
-     * there is none.
-     */
-    public long lastSequence() {
-        return core.lastSequence();
-    }
-
-    /**
-     * Allows the cluster to discard this client's deduplication records only up to the given sequence number.
-     *
-     * <p>By default, a record may be discarded as soon as the client has the write's outcome. An application that
-     * replays writes after a crash needs the records until it has persisted its own progress. It should call this
-     * method before its first write and after each checkpoint.
-     *
-     * <p>At most {@value ClientConfig#MAX_IN_FLIGHT_LIMIT} writes are sent beyond this sequence number. Further
-     * writes wait until it is raised, or fail if they are {@link SequencedWrites}.
-     *
-     * @param sequence highest sequence number that will never be replayed; at least
-     *     {@link ClientConfig#firstSequence()} minus one, and never lower than in an earlier call
-     */
-    public void acknowledgeThrough(long sequence) {
-        core.acknowledgeThrough(sequence);
     }
 
     /** Returns the number of request slots in use. */
@@ -415,11 +381,6 @@ public final class GrapeClient implements AutoCloseable {
     /** Returns the maximum number of points that the cluster accepts in one message. Larger batches are split. */
     public int maxBatchPoints() {
         return core.maxBatchPoints();
-    }
-
-    /** Returns the total number of times that this client has resent a request. */
-    public long resends() {
-        return core.resends();
     }
 
     /** Returns whether the client was closed or has lost its media driver, so that every request fails. */

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  * application must follow these rules:
  *
  * <ul>
- *   <li>Call {@link GrapeClient#acknowledgeThrough} before the first write, and stay within
+ *   <li>Call {@link #acknowledgeThrough} before the first write, and stay within
  *       {@value ClientConfig#MAX_IN_FLIGHT_LIMIT} of the acknowledged sequence number.
  *   <li>Use increasing sequence numbers. Gaps are allowed.
  *   <li>Never reuse a sequence number for a different write.
@@ -50,6 +50,31 @@ public final class SequencedWrites {
     /** Returns the latest known shard table, for partitioning points by group. */
     public ShardTable table() {
         return router.table();
+    }
+
+    /**
+     * Returns the highest sequence number of any write of this client, or {@link ClientConfig#firstSequence()} minus one if
+     * there is none.
+     */
+    public long lastSequence() {
+        return router.core().lastSequence();
+    }
+
+    /**
+     * Allows the cluster to discard this client's deduplication records only up to the given sequence number.
+     *
+     * <p>By default, a record may be discarded as soon as the client has the write's outcome. An application that
+     * replays writes after a crash needs the records until it has persisted its own progress. It should call this
+     * method before its first write and after each checkpoint.
+     *
+     * <p>At most {@value ClientConfig#MAX_IN_FLIGHT_LIMIT} writes are sent beyond this sequence number. Further
+     * sequenced writes fail, and the client's other writes wait until it is raised.
+     *
+     * @param sequence highest sequence number that will never be replayed; at least
+     *     {@link ClientConfig#firstSequence()} minus one, and never lower than in an earlier call
+     */
+    public void acknowledgeThrough(long sequence) {
+        router.core().acknowledgeThrough(sequence);
     }
 
     /**

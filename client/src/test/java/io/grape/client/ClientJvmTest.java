@@ -34,7 +34,7 @@ class ClientJvmTest extends ClientFixture {
                         for (int id = 0; id < 300; id++) {
                             client.bulk().upsert(words, new PointBatch(2).add(id, new float[] {1, 2}));
                         }
-                        System.out.println("writes: " + client.lastSequence());
+                        System.out.println("writes: " + client.bulk().sequenced().lastSequence());
                     }
                 }
             }

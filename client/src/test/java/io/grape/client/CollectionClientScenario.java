@@ -90,7 +90,7 @@ class CollectionClientScenario extends ClientFixture {
         cluster.groups = 2;
         startNodes(3);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
-            CompactionResult result = client.on(WORDS).compact();
+            CompactionResult result = client.collection(WORDS).compact();
 
             assertThat(result.bytesBefore()).isEqualTo(3 * (71 + 72));
             assertThat(result.bytesAfter()).isEqualTo(6 * 5);
@@ -104,7 +104,7 @@ class CollectionClientScenario extends ClientFixture {
             node.reply(request, GroupFrames.count(request, group, 70 + group, group * 100L));
         };
         try (GrapeClient client = connect()) {
-            CollectionClient words = client.on(WORDS);
+            CollectionClient words = client.collection(WORDS);
             assertThat(words.info()).isEqualTo(WORDS);
             List<Position> minPositions = List.of(new Position(1, 11), new Position(2, 22));
             assertThat(words.withConsistency(Consistency.atLeast(minPositions)).count())
@@ -133,7 +133,7 @@ class CollectionClientScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = connect()) {
-            CollectionClient words = client.on(WORDS);
+            CollectionClient words = client.collection(WORDS);
             assertFailsWith(
                     ErrorCode.UNKNOWN_COLLECTION,
                     () -> words.withConsistency(Consistency.LOCAL).count());
@@ -170,7 +170,7 @@ class CollectionClientScenario extends ClientFixture {
         };
         try (GrapeClient client = connect()) {
             QueryRequest rescored = QueryRequest.nearest(1f, 2f).prefetch(QueryRequest.nearest(3f, 4f));
-            assertThat(client.on(WORDS)
+            assertThat(client.collection(WORDS)
                             .withTimeout(Duration.ofMinutes(1))
                             .query(rescored)
                             .hits())
@@ -183,7 +183,7 @@ class CollectionClientScenario extends ClientFixture {
     void readsMergeGroupsAndReportTheirPlans() {
         cluster.script = CollectionClientScenario::servePoint;
         try (GrapeClient client = connect()) {
-            CollectionClient words = client.on(WORDS);
+            CollectionClient words = client.collection(WORDS);
             var result = words.queryAsync(QueryRequest.nearest(1, 2)).join();
             assertThat(result).extracting(Hit::id).containsExactlyElementsOf(PointId.list(1, 2));
             assertThat(result.exact()).isFalse();
@@ -202,17 +202,21 @@ class CollectionClientScenario extends ClientFixture {
     void readFailsAtItsOwnTimeout() {
         cluster.script = (node, request) -> {};
         try (GrapeClient client = connect()) {
-            var patient = client.on(WORDS).countAsync(Filter.all());
+            var patient = client.collection(WORDS).countAsync(Filter.all());
             assertFailsWith(
                     ErrorCode.TIMED_OUT,
-                    () -> FutureReply.await(
-                            client.on(WORDS).withTimeout(Duration.ofMillis(50)).countAsync(Filter.all())));
+                    () -> FutureReply.await(client.collection(WORDS)
+                            .withTimeout(Duration.ofMillis(50))
+                            .countAsync(Filter.all())));
             QueryRequest lookup = QueryRequest.nearest(PointId.of(1)).lookupFrom(new LookupFrom("other", null));
             assertFailsWith(
                     ErrorCode.TIMED_OUT,
-                    () -> client.on(WORDS).withTimeout(Duration.ofMillis(50)).query(lookup));
+                    () -> client.collection(WORDS)
+                            .withTimeout(Duration.ofMillis(50))
+                            .query(lookup));
             assertThat(patient).isNotDone();
-            assertFailsWith(ErrorCode.VALIDATION_FAILED, () -> client.on(WORDS).withTimeout(Duration.ZERO));
+            assertFailsWith(
+                    ErrorCode.VALIDATION_FAILED, () -> client.collection(WORDS).withTimeout(Duration.ZERO));
         }
     }
 
@@ -221,7 +225,7 @@ class CollectionClientScenario extends ClientFixture {
         try (GrapeClient client = connect()) {
             CallbackClient callbacks = client.callbacks(Duration.ofSeconds(20));
             List<ThrowingCallable> calls =
-                    List.of(() -> client.on(WORDS).rename(null), () -> callbacks.upsert(WORDS, batch(1), null));
+                    List.of(() -> client.collection(WORDS).rename(null), () -> callbacks.upsert(WORDS, batch(1), null));
             calls.forEach(call -> assertThatThrownBy(call).isInstanceOf(NullPointerException.class));
             assertThat(client.inFlight()).isZero();
         }
@@ -239,12 +243,13 @@ class CollectionClientScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = connect()) {
-            CollectionInfo renamed = client.on(WORDS).rename("wörter");
+            CollectionInfo renamed = client.collection(WORDS).rename("wörter");
             // Each of the two groups reports 5 points.
             assertThat(renamed)
                     .isEqualTo(new CollectionInfo(CollectionDefinition.of(7, "wörter", 2, Metric.COSINE), 10, 0, 0));
             cluster.script = (node, request) -> node.reject(request, ErrorCode.COLLECTION_EXISTS, -1, -1);
-            assertFailsWith(ErrorCode.COLLECTION_EXISTS, () -> client.on(WORDS).rename("other"));
+            assertFailsWith(
+                    ErrorCode.COLLECTION_EXISTS, () -> client.collection(WORDS).rename("other"));
         }
         Request sent = requestsOfType(RenameCollectionDecoder.TEMPLATE_ID).get(0);
         assertThat(sent.sequence()).isEqualTo(1);

@@ -64,7 +64,7 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThat(client.createCollection("words", 2, Metric.COSINE).info())
                     .isEqualTo(new CollectionInfo(CollectionDefinition.of(7, "words", 2, Metric.COSINE), 5, 0, 0));
-            assertThatThrownBy(() -> client.collection("absent"))
+            assertThatThrownBy(() -> client.fixedCollection("absent"))
                     .hasMessageContaining("collection 'absent' does not exist");
             assertThat(client.bulk().upsert(WORDS, batch(1, 2)))
                     .isEqualTo(new WriteResult(1, 1, 0, false, List.of(new Position(0, 2))));
@@ -79,7 +79,7 @@ class GrapeClientScenario extends ClientFixture {
             assertThat(client.leaderNodeId()).isEqualTo(1);
             assertThat(client.connectedNodeId()).isEqualTo(1);
             assertThat(client.memberIds()).containsExactly(1);
-            assertThat(client.lastSequence()).isEqualTo(4);
+            assertThat(client.bulk().sequenced().lastSequence()).isEqualTo(4);
             assertThat(client.inFlight()).isZero();
         }
         assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(1L, 2L, 3L, 4L);
@@ -138,7 +138,7 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             WriteResult result = client.bulk().upsert(WORDS, batch(1));
             assertThat(result.duplicate()).isTrue();
-            assertThat(client.resends()).isPositive();
+            assertThat(client.router().core().resends()).isPositive();
         }
         assertThat(cluster.writes().size()).isGreaterThanOrEqualTo(2);
         assertThat(cluster.writes()).extracting(Request::sequence).containsOnly(1L);

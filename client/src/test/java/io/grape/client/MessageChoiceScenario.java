@@ -70,7 +70,7 @@ class MessageChoiceScenario extends ClientFixture {
     @Test
     void onlySimpleRequestsArePlain() {
         try (GrapeClient client = connectToTwoGroups()) {
-            CollectionClient words = client.on(WORDS);
+            CollectionClient words = client.collection(WORDS);
             assertSends(
                     Operation.SEARCH,
                     () -> words.query(nearest(1, 2)),
@@ -121,7 +121,7 @@ class MessageChoiceScenario extends ClientFixture {
         QueryRequest search =
                 nearest(1, 2).using("image").where(Filter.field("year").lt(2000));
         try (GrapeClient client = connectToTwoGroups()) {
-            CollectionClient all = client.on(new CollectionInfo(definition, 0, 0, 0));
+            CollectionClient all = client.collection(new CollectionInfo(definition, 0, 0, 0));
             CollectionClient tenant = all.withShardKey(ShardKey.of("acme"));
             assertSends(Operation.UPSERT, () -> tenant.upsert(image));
             assertSends(Operation.DELETE, () -> tenant.delete(1, 2, 3));
@@ -150,7 +150,7 @@ class MessageChoiceScenario extends ClientFixture {
     @Test
     void onlyAReplyThatIsTooLargeRepeatsASearchAsAQuery() {
         try (GrapeClient client = connectToTwoGroups()) {
-            CollectionClient words = client.on(WORDS);
+            CollectionClient words = client.collection(WORDS);
             ThrowingCallable search = () -> words.queryAsync(nearest(1, 2)).join();
             assertThat(sent(ErrorCode.MESSAGE_TOO_LARGE, search)).containsExactly(Operation.SEARCH, Operation.QUERY);
             for (ErrorCode code :
@@ -165,7 +165,8 @@ class MessageChoiceScenario extends ClientFixture {
         long id = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
         cluster.script = (node, request) -> node.reply(request, GroupFrames.page(request, 2, id));
         try (GrapeClient client = connectToTwoGroups()) {
-            assertThat(client.on(WORDS).retrieve(RetrieveRequest.of(id))).containsExactly(hit(id, 1, id * 10));
+            assertThat(client.collection(WORDS).retrieve(RetrieveRequest.of(id)))
+                    .containsExactly(hit(id, 1, id * 10));
             assertThat(cluster.requests).extracting(GroupFrames::groupOf).containsExactly(2);
         }
     }
@@ -175,7 +176,7 @@ class MessageChoiceScenario extends ClientFixture {
     void retrieveAtAPositionAsksTheGroupOfThatPosition() {
         long id = GroupFrames.idsOf(WORDS.id(), 1, 1)[0];
         try (GrapeClient client = connectToTwoGroups()) {
-            CollectionClient words = client.on(WORDS).withConsistency(Consistency.atLeast(new Position(2, 9)));
+            CollectionClient words = client.collection(WORDS).withConsistency(Consistency.atLeast(new Position(2, 9)));
             assertSends(Operation.QUERY, () -> words.retrieve(RetrieveRequest.of(id)));
             assertThat(cluster.requests).extracting(GroupFrames::groupOf).contains(2);
         }
@@ -184,7 +185,7 @@ class MessageChoiceScenario extends ClientFixture {
     @Test
     void searchInvolvesOnlyTheCallerAndThePollingThread() {
         try (GrapeClient client = connectToTwoGroups()) {
-            var completer = client.on(WORDS)
+            var completer = client.collection(WORDS)
                     .queryAsync(nearest(1, 2))
                     .thenApply(result -> client.router().core().isPollingThread());
             Wait.until("both requests", () -> cluster.requests.size() == 2);
@@ -193,7 +194,7 @@ class MessageChoiceScenario extends ClientFixture {
 
             cluster.script = MessageChoiceScenario::serveHit;
             Set<Thread> merging = ConcurrentHashMap.newKeySet();
-            assertThat(client.on(WORDS)
+            assertThat(client.collection(WORDS)
                             .withHeapListener(bytes -> merging.add(Thread.currentThread()))
                             .query(nearest(1, 2).scoreThreshold(1f)))
                     .containsExactly(hit(2, 2, 7).payload(POINT.payload()));

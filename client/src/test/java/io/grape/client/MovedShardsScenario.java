@@ -313,7 +313,7 @@ class MovedShardsScenario extends ClientFixture {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(
                 configWithoutResends().maxInFlight(maxInFlight).build())) {
-            assertThat(client.on(WORDS)
+            assertThat(client.collection(WORDS)
                             .withConsistency(Consistency.LOCAL)
                             .count()
                             .points())

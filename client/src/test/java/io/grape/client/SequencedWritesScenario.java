@@ -60,8 +60,8 @@ class SequencedWritesScenario extends ClientFixture {
         cluster.script = (node, request) -> {};
         try (GrapeClient client = connect(2)) {
             client.callbacks(TIMEOUT).get(WORDS, new long[] {1}, false, Consistency.LOCAL, recordingCallback());
-            CompletableFuture<CountResult> future = client.on(WORDS).countAsync(Filter.all());
-            var search = client.on(WORDS).queryAsync(QueryRequest.nearest(1, 2));
+            CompletableFuture<CountResult> future = client.collection(WORDS).countAsync(Filter.all());
+            var search = client.collection(WORDS).queryAsync(QueryRequest.nearest(1, 2));
             Wait.until("all requests have been sent", () -> cluster.requests.size() == 5);
             assertThat(client.inFlight()).isEqualTo(5);
             isCancelled.set(true);
@@ -90,7 +90,7 @@ class SequencedWritesScenario extends ClientFixture {
         for (int run = 0; run < 2; run++) {
             try (GrapeClient client =
                     GrapeClient.connect(configWithoutResends().clientId(4711).build())) {
-                client.acknowledgeThrough(4);
+                client.bulk().sequenced().acknowledgeThrough(4);
                 SequencedWrites writes = client.bulk().sequenced();
                 assertThat(writes.table().groupOf(writes.table().shardOf(WORDS.id(), 0, group2Ids[0])))
                         .isEqualTo(2);
@@ -107,7 +107,7 @@ class SequencedWritesScenario extends ClientFixture {
                 assertThat(failureOf(writes.upsertAsync(WORDS, batch(group1Ids), 1_029)))
                         .as("more than 1,024 above the acknowledged sequence")
                         .isEqualTo(ErrorCode.SEQUENCE_OUT_OF_WINDOW);
-                assertThat(client.lastSequence()).isEqualTo(1_028);
+                assertThat(client.bulk().sequenced().lastSequence()).isEqualTo(1_028);
                 assertThat(client.inFlight()).isZero();
             }
         }

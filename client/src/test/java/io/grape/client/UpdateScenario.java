@@ -127,7 +127,7 @@ class UpdateScenario extends ClientFixture {
                 cluster.table = TABLE.withOwner(0, 3 - TABLE.groupOf(0));
             };
 
-            WriteResult result = client.on(WORDS)
+            WriteResult result = client.collection(WORDS)
                     .update(
                             INCREMENT_ALL,
                             Update.upsert(points(ids, 4_000)),
@@ -158,7 +158,7 @@ class UpdateScenario extends ClientFixture {
         try (GrapeClient client = connect(config -> {})) {
             Update tooWide =
                     Update.upsert(Point.of(1)).condition(Filter.field("title").text(""));
-            assertThatThrownBy(() -> client.on(WORDS).update(INCREMENT_ALL, tooWide))
+            assertThatThrownBy(() -> client.collection(WORDS).update(INCREMENT_ALL, tooWide))
                     .hasMessageContaining("blank text");
         }
         assertThat(applied).isEmpty();
@@ -168,7 +168,7 @@ class UpdateScenario extends ClientFixture {
     void sequencedPointsAreOneWriteToOneGroup() {
         List<Point> points = points(GroupFrames.idsOf(WORDS.id(), 2, 3), 10);
         try (GrapeClient client = connect(config -> {})) {
-            client.acknowledgeThrough(0);
+            client.bulk().sequenced().acknowledgeThrough(0);
             assertThat(client.bulk()
                             .sequenced()
                             .upsertAsync(WORDS, points, 5)
@@ -202,7 +202,7 @@ class UpdateScenario extends ClientFixture {
             };
 
             UpdateException failure = catchThrowableOfType(
-                    UpdateException.class, () -> client.on(WORDS).upsert(points));
+                    UpdateException.class, () -> client.collection(WORDS).upsert(points));
 
             assertThat(failure.code()).isEqualTo(ErrorCode.STORAGE_FULL);
             assertThat(failure.parts())
@@ -237,9 +237,9 @@ class UpdateScenario extends ClientFixture {
                     accept(node, request);
                 }
             };
-            assertThat(client.on("words").info().id()).isEqualTo(7);
+            assertThat(client.collection("words").info().id()).isEqualTo(7);
             target.set(8);
-            client.on("words").update(INCREMENT_ALL);
+            client.collection("words").update(INCREMENT_ALL);
         }
         assertThat(applied).extracting(Received::group).containsExactlyInAnyOrder(1, 2);
         return updated;
@@ -276,7 +276,7 @@ class UpdateScenario extends ClientFixture {
                             ReplyFrames.collections(request.sessionId(), request.correlationId(), List.of(definition)));
                 }
             };
-            CollectionClient tenants = client.on("tenants");
+            CollectionClient tenants = client.collection("tenants");
             tenants.createShardKey(key);
             tenants.withShardKey(key).update(INCREMENT_ALL, Update.delete(ids(1, 2, 3, 4, 5)));
             tenants.deleteShardKey(key);
@@ -305,7 +305,9 @@ class UpdateScenario extends ClientFixture {
                         .minRevision(count == 3 || count == 6 ? 4 : 5);
                 node.reply(request, frame);
             };
-            assertThat(client.on(WORDS).createIndex("n", IndexType.INTEGER).points())
+            assertThat(client.collection(WORDS)
+                            .createIndex("n", IndexType.INTEGER)
+                            .points())
                     .isEqualTo(10);
             assertThat(listings).hasValue(9);
         }
@@ -318,7 +320,7 @@ class UpdateScenario extends ClientFixture {
                     cluster.script = (sameNode, resend) -> node.reject(resend, ErrorCode.STORAGE_FULL, -1, -1);
 
             UpdateException failure = catchThrowableOfType(
-                    UpdateException.class, () -> client.on(WORDS).upsert(Point.of(1)));
+                    UpdateException.class, () -> client.collection(WORDS).upsert(Point.of(1)));
 
             assertThat(failure.parts()).extracting(Part::status).containsExactly(Status.UNKNOWN);
             assertThat(failure.hadNoEffect()).isFalse();
@@ -361,9 +363,9 @@ class UpdateScenario extends ClientFixture {
         assertThat(UpdateBatches.maxSize(upsert)).isGreaterThan(cluster.maxMessageLength);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             client.router().disablePlainMessages();
-            client.on(WORDS).update(upsert);
-            client.on(WORDS).update(delete);
-            assertThatThrownBy(() -> client.on(WORDS).atomic().update(upsert, delete))
+            client.collection(WORDS).update(upsert);
+            client.collection(WORDS).update(delete);
+            assertThatThrownBy(() -> client.collection(WORDS).atomic().update(upsert, delete))
                     .hasMessageContainingAll("cannot be atomic", "log entry");
         }
         assertThat(applied).extracting(Received::operations).containsExactly(List.of(upsert), List.of(delete));
@@ -372,7 +374,7 @@ class UpdateScenario extends ClientFixture {
     @Test
     void atomicViewOfSeveralGroupsAcceptsOnlyOnePoint() {
         try (GrapeClient client = connect(config -> {})) {
-            CollectionClient atomic = client.on(WORDS).atomic().withTimeout(Duration.ofSeconds(20));
+            CollectionClient atomic = client.collection(WORDS).atomic().withTimeout(Duration.ofSeconds(20));
             assertThatThrownBy(() -> atomic.update(INCREMENT_ALL)).hasMessageContaining("cannot be atomic");
             assertThatThrownBy(() -> atomic.delete(GroupFrames.idsOf(WORDS.id(), 1, 2)))
                     .hasMessageContaining("cannot be atomic");
@@ -395,7 +397,7 @@ class UpdateScenario extends ClientFixture {
                 cluster.table = TABLE.withOwner(shard, destination);
                 accept(node, request);
             };
-            CollectionClient keyed = client.on(new CollectionInfo(definition, 0, 0, 0));
+            CollectionClient keyed = client.collection(new CollectionInfo(definition, 0, 0, 0));
 
             keyed.withShardKey(key).update(upsert);
             assertThatThrownBy(() ->
@@ -424,7 +426,7 @@ class UpdateScenario extends ClientFixture {
                 .toList();
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             CollectionClient atomic =
-                    client.on(new CollectionInfo(definition, 0, 0, 0)).atomic();
+                    client.collection(new CollectionInfo(definition, 0, 0, 0)).atomic();
 
             assertThatThrownBy(() -> atomic.deleteShardKey(keys.getFirst())).hasMessageContaining("cannot be atomic");
             assertThatThrownBy(() -> atomic.createShardKeys(keys)).hasMessageContaining("cannot be atomic");
@@ -484,7 +486,8 @@ class UpdateScenario extends ClientFixture {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             UpdateException failure = catchThrowableOfType(
-                    UpdateException.class, () -> client.on(WORDS).atomic().update(INCREMENT_ALL));
+                    UpdateException.class,
+                    () -> client.collection(WORDS).atomic().update(INCREMENT_ALL));
 
             assertThat(failure).hasMessageContaining("cannot be atomic");
             assertThat(failure.hadNoEffect()).isTrue();
@@ -495,7 +498,7 @@ class UpdateScenario extends ClientFixture {
     @Test
     void changeFeedReturnsOperationsAndShards() {
         try (GrapeClient client = connect(config -> {})) {
-            client.on(WORDS).update(Update.delete(ids(1)).ifVersion(4));
+            client.collection(WORDS).update(Update.delete(ids(1)).ifVersion(4));
             byte[] frame = cluster.requests.getLast().buffer().byteArray();
             cluster.script =
                     (node, request) -> node.reply(request, GroupFrames.changes(request, 1, 2, 1, List.of(frame)));

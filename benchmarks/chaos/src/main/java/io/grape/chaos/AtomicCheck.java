@@ -44,7 +44,7 @@ final class AtomicCheck implements AutoCloseable {
     /** Connects, and chooses keys in the given shards. */
     AtomicCheck(LocalCluster cluster, CollectionInfo info, Set<Integer> shards) {
         client = ClusterMonitor.connect(cluster, Duration.ofMinutes(5), TIMEOUT);
-        collection = client.on(info);
+        collection = client.collection(info);
         ShardTable table = client.shards().table();
         histories = AtomicHistory.ofKeys(
                 stored -> shards.contains(table.shardOf(info.id(), stored.high(), stored.low())), PADDING_BYTES);

@@ -106,14 +106,14 @@ final class BackupCheck implements Runnable {
                     .collection(WriteChain.COLLECTION, RESTORED_CHAIN)
                     .overwrite(true)
                     .run(client);
-            WriteChain.check(client.on(RESTORED_CHAIN), chainLength);
+            WriteChain.check(client.collection(RESTORED_CHAIN), chainLength);
             Restore.of(repository, backup.id())
                     .collection(SOURCE, RESTORED)
                     .overwrite(true)
                     .run(client);
         }
         Map<PointId, Float> restored = new HashMap<>();
-        client.on(RESTORED)
+        client.collection(RESTORED)
                 .scrollAll(ScrollRequest.all().limit(1000).withVectors(VectorSelector.ALL))
                 .forEach(hit -> restored.put(hit.id(), hit.vector()[0]));
         if (!restored.equals(acknowledged)) {

@@ -176,7 +176,7 @@ final class ChaosClient implements Runnable {
                 .attemptTimeout(Duration.ofMillis(300))
                 .build());
         this.callbacks = client.callbacks(TIMEOUT);
-        this.collection = client.collection(collection).info();
+        this.collection = client.fixedCollection(collection).info();
     }
 
     @Override
@@ -222,7 +222,7 @@ final class ChaosClient implements Runnable {
 
     private void delete(long key) {
         int id = history.delete(clientId, 0, key, Call.ANY_VERSION, System.nanoTime());
-        write(id, key, () -> client.on(collection).delete(key), false);
+        write(id, key, () -> client.collection(collection).delete(key), false);
     }
 
     private void write(int id, long key, Supplier<WriteResult> request, boolean isUpsert) {
@@ -262,7 +262,7 @@ final class ChaosClient implements Runnable {
     private void writeLedgerPoint() {
         int value = shared.nextValue();
         long id = shared.ledgerId(value);
-        WriteResult result = client.on(collection).upsert(Point.of(id, vector(value)));
+        WriteResult result = client.collection(collection).upsert(Point.of(id, vector(value)));
         ledger.put(id, new LedgerEntry(result.position().index(), value));
         onWriteAcknowledged(result, System.nanoTime());
     }

@@ -432,7 +432,7 @@ public final class ChaosRun {
 
     private void verifyLedger(Map<Long, ChaosClient.LedgerEntry> ledger, int batchSize) {
         LedgerCheck check = new LedgerCheck(ledger);
-        CollectionInfo collection = monitorClient.collection(COLLECTION).info();
+        CollectionInfo collection = monitorClient.fixedCollection(COLLECTION).info();
         ReplicaPlacement placement = monitorClient.admin().placement();
         for (int node = 1; node <= cluster.size(); node++) {
             List<Integer> groups = placement.groupsOf(node).stream()
@@ -448,7 +448,9 @@ public final class ChaosRun {
                 long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + batchSize));
                 RetrieveRequest request = RetrieveRequest.of(batch).withVectors(VectorSelector.ALL);
                 check.verify(
-                        node, batch, monitorClient.on(collection).onNode(node).retrieve(request));
+                        node,
+                        batch,
+                        monitorClient.collection(collection).onNode(node).retrieve(request));
             }
         }
         violations.addAll(check.violations());

@@ -129,7 +129,7 @@ final class FigureEight {
                 .mapToLong(Long::longValue)
                 .toArray();
         try {
-            List<Hit> visible = client.on(largePoints.collection())
+            List<Hit> visible = client.collection(largePoints.collection())
                     .onNode(node)
                     .withTimeout(READ_TIMEOUT)
                     .retrieve(RetrieveRequest.of(ids).withPayload(PayloadSelector.NONE));

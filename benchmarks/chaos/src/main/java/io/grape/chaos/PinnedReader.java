@@ -44,7 +44,7 @@ final class PinnedReader implements Runnable {
                 .connectTimeout(Duration.ofMinutes(1))
                 .requestTimeout(Duration.ofMinutes(1))
                 .build())) {
-            this.collection = setupClient.collection(collection).info();
+            this.collection = setupClient.fixedCollection(collection).info();
         }
         this.client = GrapeClient.connect(cluster.clientConfig()
                 .connectTimeout(Duration.ofMinutes(1))

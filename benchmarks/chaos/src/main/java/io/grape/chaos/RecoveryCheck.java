@@ -66,7 +66,7 @@ final class RecoveryCheck {
         Map.Entry<Long, Integer> point = shared.newPoint(shard);
         String step = "write";
         try {
-            CollectionClient points = client.on(collection);
+            CollectionClient points = client.collection(collection);
             Position position = points.upsert(Point.of(point.getKey(), ChaosClient.vector(point.getValue())))
                     .position();
             step = "read the placement";

@@ -99,7 +99,7 @@ public final class SearchCostBenchmark extends ClusterBenchmark {
         cluster.client()
                 .createCollection(
                         "keyed", CollectionSchema.of(DIMENSION, Metric.COSINE).sharding(Sharding.BY_KEY));
-        CollectionClient keyed = cluster.client().on("keyed");
+        CollectionClient keyed = cluster.client().collection("keyed");
         List<ShardKey> keys =
                 LongStream.range(0, keyCount).mapToObj(ShardKey::of).toList();
         keyed.createShardKeys(keys);

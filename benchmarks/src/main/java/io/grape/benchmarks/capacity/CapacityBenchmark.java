@@ -155,7 +155,7 @@ public final class CapacityBenchmark extends ClusterBenchmark {
     private void load(BenchCluster cluster, Path data) throws IOException {
         CollectionClient collection = cluster.connect(
                         config -> config.requestTimeout(BenchCluster.TIMEOUT).bulkLoad(isBulkLoad()))
-                .on(COLLECTION);
+                .collection(COLLECTION);
         long startNs = System.nanoTime();
         Load batches = Load.closed(BenchCollection.BATCHES_IN_FLIGHT, number -> {
             List<Point> batch = documents.batch(number, rows);
@@ -197,7 +197,7 @@ public final class CapacityBenchmark extends ClusterBenchmark {
         Subprocess.run(NodeLifeCycle.TIMEOUT, "mv", saved.toString(), data.toString());
         cluster.processes().start(NODE);
         cluster.awaitReady(NodeLifeCycle.TIMEOUT);
-        points = cluster.client().on(COLLECTION).describe().points();
+        points = cluster.client().collection(COLLECTION).describe().points();
         LongStream.range(0, points).mapToObj(documents::point).forEach(nearest::add);
     }
 

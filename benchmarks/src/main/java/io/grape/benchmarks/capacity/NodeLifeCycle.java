@@ -60,7 +60,7 @@ final class NodeLifeCycle {
 
     private static CollectionClient connect(BenchCluster cluster) {
         cluster.disconnect();
-        return cluster.client().on(COLLECTION).withTimeout(BenchCluster.TIMEOUT);
+        return cluster.client().collection(COLLECTION).withTimeout(BenchCluster.TIMEOUT);
     }
 
     /** Measures searches after the load, indexes two fields, and returns the default recall. */
@@ -138,7 +138,7 @@ final class NodeLifeCycle {
     /** Deletes a quarter of the points by an unindexed field while another client writes. */
     void deleteQuarter() throws IOException {
         CollectionClient other = cluster.connect(config -> config.requestTimeout(BenchCluster.TIMEOUT))
-                .on(COLLECTION);
+                .collection(COLLECTION);
         List<Point> survivor = List.of(documents.point(1));
         try (BackgroundTask<Outcome> writes =
                 Load.open(WRITES_PER_SECOND, _ -> other.upsertAsync(survivor)).start()) {

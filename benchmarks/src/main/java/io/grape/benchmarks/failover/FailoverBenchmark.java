@@ -145,7 +145,8 @@ public final class FailoverBenchmark extends ClusterBenchmark {
     private Trial runTrial(LeaderFault fault, int groupId, long pointId) throws IOException {
         ClientConfig defaults = cluster.processes().clientConfig().build();
         try (GrapeClient application = GrapeClient.connect(defaults);
-                SteadyWriter writer = new SteadyWriter(new BenchCollection(application.on(COLLECTION)), pointId)) {
+                SteadyWriter writer =
+                        new SteadyWriter(new BenchCollection(application.collection(COLLECTION)), pointId)) {
             writer.awaitWrites(100);
             NodeStatus leader = findLeader(groupId).orElseThrow();
             if (idleSeconds > 0) {

@@ -135,7 +135,7 @@ final class QueryWorkload {
 
     /** Waits until the payload indexes are up to date. */
     void awaitPayloadIndexes() {
-        CollectionClient collection = cluster.client().on(name);
+        CollectionClient collection = cluster.client().collection(name);
         Await.until(
                 "the payload indexes",
                 BenchCluster.TIMEOUT,
@@ -144,7 +144,7 @@ final class QueryWorkload {
 
     /** Repeats the reads of unindexed fields until the node decides to index both, and waits for those indexes. */
     void awaitAutomaticIndexes() {
-        CollectionClient collection = cluster.client().on(name);
+        CollectionClient collection = cluster.client().collection(name);
         Await.until("automatic indexes", BenchCluster.TIMEOUT, () -> {
             send(QueryKind.NEAREST_UNINDEXED);
             send(QueryKind.GROUPS_UNINDEXED);

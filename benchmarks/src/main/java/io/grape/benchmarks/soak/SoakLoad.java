@@ -68,7 +68,7 @@ final class SoakLoad implements AutoCloseable {
     }
 
     private void startWorker(String name, int maxPerSecond, Operation operation) {
-        CollectionClient collection = cluster.connect(config -> config).on(COLLECTION);
+        CollectionClient collection = cluster.connect(config -> config).collection(COLLECTION);
         Random random = new Random(name.hashCode());
         workers.add(BackgroundTask.run(name, isStopped -> {
             while (!isStopped.getAsBoolean()) {

@@ -82,7 +82,7 @@ class DocsExamplesTest {
                 .build())) {
             CollectionInfo films =
                     client.createCollection("films", 3, Metric.COSINE).info();
-            client.on(films)
+            client.collection(films)
                     .upsert(Point.of(1, new float[] {1, 0, 0}, Map.of("year", 1979)), Point.of(2, new float[] {0, 1, 0
                     }));
         }

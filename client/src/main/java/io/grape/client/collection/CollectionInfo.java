@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * Describes a collection at one moment, and identifies it in requests. Obtain it once from
  * {@link io.grape.client.CollectionClient#info} and reuse it. It stays bound to that
- * collection even if the name or alias later moves; {@link io.grape.client.GrapeClient#on(String)} follows the name instead.
+ * collection even if the name or alias later moves; {@link io.grape.client.GrapeClient#collection(String)} follows the name instead.
  *
  * <p>Indexes are built in the background. Their progress affects the speed of reads, but never hides a point.
  *

@@ -119,7 +119,7 @@ class PostgresMigrateTest {
     }
 
     private static Hit get(String collection, String id) {
-        return client.on(collection)
+        return client.collection(collection)
                 .retrieve(RetrieveRequest.of(List.of(Import.pointId(id))).withVectors(VectorSelector.ALL))
                 .getFirst();
     }

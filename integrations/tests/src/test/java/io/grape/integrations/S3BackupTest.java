@@ -74,7 +74,7 @@ class S3BackupTest {
             assertThat(backup(ExitCode.OK, "verify")).hasLineCount(1);
             client.dropCollection("films");
             backup(ExitCode.OK, "restore", node);
-            assertThat(client.collection("films").info().points()).isEqualTo(2999);
+            assertThat(client.fixedCollection("films").info().points()).isEqualTo(2999);
 
             System.setProperty(SECRET_PROPERTY, "wrong");
             assertThat(backup(ExitCode.FAULT, "list")).contains("403", "AWS_SECRET_ACCESS_KEY");

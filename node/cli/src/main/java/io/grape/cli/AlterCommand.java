@@ -57,14 +57,14 @@ final class AlterCommand extends ClientCommand {
             throw new ParameterException(spec.commandLine(), "Missing a change, such as --index or --default-ef");
         }
         try (GrapeClient client = options.connect()) {
-            CollectionInfo collection = client.collection(name).info();
+            CollectionInfo collection = client.fixedCollection(name).info();
             List<String> vectors = collection.schema().columns().stream()
                     .map(VectorColumn::name)
                     .toList();
             Set<PayloadPath> indexes = collection.schema().indexes().keySet();
             droppedVectors.forEach(vector -> ArgumentException.requireAmong("--drop-vector", vector, vectors));
             paths.forEach(path -> ArgumentException.requireAmong("--drop-index", path, indexes));
-            CollectionReport.describe(printer(), client.on(collection).alter(changes));
+            CollectionReport.describe(printer(), client.collection(collection).alter(changes));
         }
         return ExitCode.OK;
     }

@@ -59,7 +59,7 @@ final class ChangesCommand extends ClientCommand {
         OptionRules.of(spec).positive("--from", "--limit");
         PrintWriter out = out();
         try (GrapeClient client = options.connect()) {
-            CollectionInfo collection = client.collection(name).info();
+            CollectionInfo collection = client.fixedCollection(name).info();
             if (group != null && !client.groupIds().contains(group)) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,

@@ -71,7 +71,7 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = "Collection name") String name,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return show(options, output, client -> client.collection(name).info());
+        return show(options, output, client -> client.fixedCollection(name).info());
     }
 
     @Command(
@@ -84,7 +84,7 @@ final class CollectionCommand extends BaseCommand implements Runnable {
             @Parameters(paramLabel = "NEW", description = "New name: 1 to 255 characters") String newName,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return show(options, output, client -> client.collection(name).rename(newName));
+        return show(options, output, client -> client.fixedCollection(name).rename(newName));
     }
 
     @Command(

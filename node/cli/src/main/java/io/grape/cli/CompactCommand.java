@@ -30,8 +30,9 @@ final class CompactCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (GrapeClient client = options.connect()) {
-            CompactionResult result =
-                    rebuild ? client.on(name).rebuild() : client.on(name).compact();
+            CompactionResult result = rebuild
+                    ? client.collection(name).rebuild()
+                    : client.collection(name).compact();
             printer().print(() -> json(result), () -> lines(result));
         }
         return ExitCode.OK;

@@ -19,12 +19,12 @@ final class ConsistencyOptions {
     /** Opens a collection for reading. An alias is resolved once, so that all reads see the same collection. */
     CollectionClient open(GrapeClient client, String name, ShardKeyOptions shardKeys) {
         if (!level.equals(Consistency.LINEARIZABLE)) {
-            return shardKeys.select(client.on(name, level));
+            return shardKeys.select(client.collection(name, level));
         }
         // Describing a collection needs every group, but a read of some keys needs only theirs.
         CollectionInfo collection = shardKeys.keys().isEmpty()
-                ? client.collection(name).info()
-                : client.on(name).info();
-        return shardKeys.select(client.on(collection));
+                ? client.fixedCollection(name).info()
+                : client.collection(name).info();
+        return shardKeys.select(client.collection(collection));
     }
 }

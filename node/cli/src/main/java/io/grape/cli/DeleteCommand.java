@@ -38,7 +38,7 @@ final class DeleteCommand extends PointsCommand {
     public Integer call() {
         Update delete = write.guard(Update.delete(filter.selector(ids)));
         try (GrapeClient client = options.connect()) {
-            WriteResult result = write.apply(client.on(name), List.of(delete));
+            WriteResult result = write.apply(client.collection(name), List.of(delete));
             String summary = "Deleted " + result.changed() + (ids.isEmpty() ? "" : " of " + ids.size()) + " points";
             printer().print(() -> json(result), () -> Stream.of(summary));
         }

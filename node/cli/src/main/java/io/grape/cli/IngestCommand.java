@@ -331,7 +331,7 @@ final class IngestCommand extends BaseCommand implements Callable<Integer> {
         }
         if (throughput.bulk) {
             try (GrapeClient client = options.connect()) {
-                new IndexingWait(client.on(collection)::describe, progress)
+                new IndexingWait(client.collection(collection)::describe, progress)
                         .run(Duration.ofSeconds(throughput.stallTimeoutSeconds));
             }
         }

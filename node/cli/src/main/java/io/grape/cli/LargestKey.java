@@ -23,7 +23,7 @@ record LargestKey(int shard, String collection, ShardKey key, long points) {
         ShardTable table = client.shards().table();
         Map<Integer, LargestKey> largest = new TreeMap<>();
         for (CollectionInfo info : client.listCollections()) {
-            CollectionClient collection = client.on(info);
+            CollectionClient collection = client.collection(info);
             for (ShardKey key : collection.shardKeys()) {
                 PointId id = new StoredIds(key).keyRecord();
                 int shard = table.shardOf(info.id(), id.high(), id.low());

@@ -95,7 +95,7 @@ final class RecallCommand extends ClientCommand {
         List<Vector> vectors =
                 queries == null ? List.of() : JsonArguments.many("queries", queries, PointCodec::decodeVector);
         try (GrapeClient client = options.connect()) {
-            CollectionClient collection = shardKeys.select(client.collection(name));
+            CollectionClient collection = shardKeys.select(client.fixedCollection(name));
             if (collection.info().schema().column(using).spec().kind() != VectorSpec.Kind.DENSE) {
                 throw new ArgumentException(
                         "searches on vector '" + using + "' are always exact; choose a dense vector with --using");

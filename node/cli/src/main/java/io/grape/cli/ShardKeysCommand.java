@@ -56,7 +56,7 @@ final class ShardKeysCommand extends ClientCommand {
             throw new ArgumentException("deleting a shard key cannot be undone; pass --yes to confirm");
         }
         try (GrapeClient client = options.connect()) {
-            CollectionClient collection = client.on(name);
+            CollectionClient collection = client.collection(name);
             if (deleted != null) {
                 collection.deleteShardKey(deleted);
                 printer()

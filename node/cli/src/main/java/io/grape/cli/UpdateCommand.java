@@ -58,7 +58,7 @@ final class UpdateCommand extends PointsCommand {
     public Integer call() {
         List<Update> operations = batch == null ? fromOptions() : fromBatch(batch);
         try (GrapeClient client = options.connect()) {
-            WriteResult result = write.apply(client.on(name), operations);
+            WriteResult result = write.apply(client.collection(name), operations);
             String summary = operations.size() == 1
                     ? "Updated " + result.changed() + " points"
                     : "Applied " + operations.size() + " operations, which made " + result.changed() + " changes";

@@ -69,7 +69,7 @@ final class UpsertCommand extends PointsCommand {
             upserts.add(key.isPresent() ? upsert.shardKey(key.get()) : upsert);
         });
         try (GrapeClient client = options.connect()) {
-            WriteResult result = write.apply(client.on(name), upserts);
+            WriteResult result = write.apply(client.collection(name), upserts);
             String summary = "Inserted " + result.inserted() + " and replaced " + result.replaced() + " of "
                     + points.size() + " points";
             printer().written(result, summary);

@@ -166,7 +166,7 @@ class BackupTest {
             cli(ExitCode.OK, "restore", location, "--json", "-e", endpoint());
             assertThat(contents("movies")).hasSize(11).isEqualTo(expected);
             assertThat(CatalogCodec.encodeSchema(
-                            client.collection("films").info().schema()))
+                            client.fixedCollection("films").info().schema()))
                     .isEqualTo(schema);
             assertThat(client.listCollections())
                     .extracting(CollectionInfo::name)
@@ -200,9 +200,9 @@ class BackupTest {
         restore.collection("sessions", "copy").expiry(true).run(client);
 
         assertThat(warnings).singleElement().asString().contains("1 of the 2 restored points of 'copy'");
-        Wait.until("expiry", () -> client.on("copy").count().points() == 1);
-        assertThat(client.on("kept").count().points()).isEqualTo(2);
-        assertThat(client.on("kept").info().schema().expiryField()).isNull();
+        Wait.until("expiry", () -> client.collection("copy").count().points() == 1);
+        assertThat(client.collection("kept").count().points()).isEqualTo(2);
+        assertThat(client.collection("kept").info().schema().expiryField()).isNull();
     }
 
     @Test
@@ -219,7 +219,7 @@ class BackupTest {
         }
         assertRestores(backUp(), "sessions");
 
-        CollectionClient copy = client.collection("copy");
+        CollectionClient copy = client.fixedCollection("copy");
         List<ChangeFeed> feeds = copy.count(Filter.all()).positions().stream()
                 .map(client::changes)
                 .toList();
@@ -263,7 +263,7 @@ class BackupTest {
         try (EmbeddedGrape other = EmbeddedGrape.start(TestNode.config(data))) {
             assertThat(other.client().shards().table().shardCount()).isNotEqualTo(8);
             Restore.of(repository(), first.id()).run(other.client());
-            CollectionClient restored = other.client().on("tenants");
+            CollectionClient restored = other.client().collection("tenants");
             assertThat(restored.shardKeys()).containsAll(keys).contains(ShardKey.of("empty"));
             for (ShardKey key : keys) {
                 assertThat(restored.withShardKey(key)
@@ -726,9 +726,9 @@ class BackupTest {
         });
         try {
             while (!restores.isDone()) {
-                client.on("current").setExpiry("until");
-                assertThat(client.collection("points").info().points()).isEqualTo(20);
-                assertThat(client.on("current").count().points()).isEqualTo(20);
+                client.collection("current").setExpiry("until");
+                assertThat(client.fixedCollection("points").info().points()).isEqualTo(20);
+                assertThat(client.collection("current").count().points()).isEqualTo(20);
                 assertThat(client.createCollection("points", 16, Metric.DOT)
                                 .info()
                                 .points())
@@ -848,10 +848,10 @@ class BackupTest {
                             GrapeException.class,
                             failure -> assertThat(ExitCode.of(failure.code())).isEqualTo(ExitCode.REJECTED));
         }
-        CountResult before = client.on(target).count(Filter.all());
+        CountResult before = client.collection(target).count(Filter.all());
         assertThat(before.points()).isZero();
         client.bulk().rows(target).write(List.of(row(0, 1)));
-        assertThat(client.on(target)
+        assertThat(client.collection(target)
                         .scroll(ScrollRequest.all())
                         .points()
                         .getFirst()
@@ -903,7 +903,7 @@ class BackupTest {
 
     private static List<Point> contents(String name) {
         List<Point> points = new ArrayList<>();
-        for (Hit hit : client.on(name)
+        for (Hit hit : client.collection(name)
                 .scrollAll(ScrollRequest.all()
                         .limit(1000)
                         .withPayload(PayloadSelector.ALL)

@@ -86,10 +86,11 @@ class AuditTest {
                     .credentials(alice.getBytes(StandardCharsets.US_ASCII))
                     .build())) {
                 for (int i = 0; i < 2; i++) {
-                    admin.on("b").delete(Selector.where(Filter.field("owner").eq("private")));
+                    admin.collection("b")
+                            .delete(Selector.where(Filter.field("owner").eq("private")));
                 }
-                admin.on("b").update(Update.delete(Selector.ids(1)));
-                admin.on("b").rename("c");
+                admin.collection("b").update(Update.delete(Selector.ids(1)));
+                admin.collection("b").rename("c");
             }
             send(http, bob, "POST", url + "b/points/count");
         } finally {

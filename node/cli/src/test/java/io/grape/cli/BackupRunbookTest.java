@@ -34,7 +34,7 @@ class BackupRunbookTest {
                 assertThat(runNext(nodes)).contains("Freed 0 bytes");
                 RecoveryFixture.upsertPoints(client, 120);
                 runNext(nodes);
-                assertThat(client.collection("old-films").info().points()).isEqualTo(100);
+                assertThat(client.fixedCollection("old-films").info().points()).isEqualTo(100);
                 assertThat(RecoveryFixture.countPoints(client)).isEqualTo(120);
                 runNext(nodes);
                 assertThat(RecoveryFixture.countPoints(client)).isEqualTo(100);

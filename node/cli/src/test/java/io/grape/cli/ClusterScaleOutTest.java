@@ -108,7 +108,8 @@ class ClusterScaleOutTest {
                 assertThat(third.config().nodeId()).isEqualTo(2);
                 write(client, points, 2 * POINTS);
                 long[] ids = LongStream.range(0, 3 * POINTS).toArray();
-                assertThat(client.on(points).retrieve(RetrieveRequest.of(ids))).hasSize(3 * POINTS);
+                assertThat(client.collection(points).retrieve(RetrieveRequest.of(ids)))
+                        .hasSize(3 * POINTS);
                 try (GrapeNode restarted = launch(0)) {
                     Wait.until("node 0 to catch up", () -> pointCount(client, 0) == 3 * POINTS);
                     assertThat(restarted.config().initialMembers()).containsExactly(0);

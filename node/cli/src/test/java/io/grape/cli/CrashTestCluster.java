@@ -118,7 +118,7 @@ final class CrashTestCluster implements AutoCloseable {
         monitor.awaitConvergence(timeout);
         for (int nodeId = 1; nodeId <= NODES; nodeId++) {
             WriteVerifier.Result result =
-                    new WriteVerifier(words).check(client.on(collection).onNode(nodeId), acknowledged);
+                    new WriteVerifier(words).check(client.collection(collection).onNode(nodeId), acknowledged);
             assertThat(result.checked()).isEqualTo(acknowledged.cardinality());
             assertThat(result.missing())
                     .as("lost on node %d%s", nodeId, reproductionHint)

@@ -238,7 +238,8 @@ class DataCommandsTest {
             """)
     void invalidInputChangesNothing(int exitCode, String line, String message) {
         assertThat(run(exitCode, line)).contains(message);
-        assertThat(grape.client().on("films").count(Filter.all()).points()).isEqualTo(3);
+        assertThat(grape.client().collection("films").count(Filter.all()).points())
+                .isEqualTo(3);
     }
 
     @Test
@@ -292,9 +293,9 @@ class DataCommandsTest {
         run("ingest " + exported + " --create -c " + copy);
 
         assertThat(contents(copy)).hasSize(4200).isEqualTo(contents(source));
-        assertThat(grape.client().on(copy).shardKeys())
+        assertThat(grape.client().collection(copy).shardKeys())
                 .hasSize(8)
-                .isEqualTo(grape.client().on(source).shardKeys());
+                .isEqualTo(grape.client().collection(source).shardKeys());
         assertThat(run(ExitCode.CONFIGURATION, "ingest " + exported + " --shard-key a -c " + copy))
                 .contains("their own keys");
         assertThat(run("export --shard-key 1 -c " + source + " " + exported)).contains("Exported 600 points");

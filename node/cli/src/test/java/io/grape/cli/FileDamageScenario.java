@@ -120,7 +120,7 @@ class FileDamageScenario {
         RecoveryFixture.run("recover", first, "--data", stopped);
         Files.delete(stopped.resolve(ClusterRecovery.REPORT_FILE));
         try (EmbeddedGrape grape = start(stopped)) {
-            CollectionClient films = grape.client().on("films");
+            CollectionClient films = grape.client().collection("films");
             films.upsert(points(598, 605));
             films.update(Update.delete(Selector.ids(1, 2)), Update.increment(Selector.ids(3, 4), "n", 1000));
             Wait.until("the graph", () -> films.describe().unindexedVectors() == 0);
@@ -129,8 +129,8 @@ class FileDamageScenario {
         copy(stopped.resolve("checkpoints/1"), crashed.resolve("checkpoints/1"));
         try (EmbeddedGrape grape = start(stopped)) {
             grape.client().updateAliases(AliasAction.create("current", "films"));
-            grape.client().on("films").addVector("late", VectorSpec.dense(2, Metric.DOT));
-            CollectionClient films = grape.client().on("current");
+            grape.client().collection("films").addVector("late", VectorSpec.dense(2, Metric.DOT));
+            CollectionClient films = grape.client().collection("current");
             films.upsert(points(605, 610));
             films.update(Update.increment(Selector.ids(4, 5, 6), "n", 1000));
             films.update(Update.updateVectors(Point.of(7).vector("late", 1, 2)));
@@ -317,7 +317,7 @@ class FileDamageScenario {
     }
 
     private static void assertUsable(EmbeddedGrape grape, Map<String, Point> points) {
-        CollectionClient films = grape.client().on("current");
+        CollectionClient films = grape.client().collection("current");
         assertThat(films.describe().schema()).isEqualTo(expectedSchema);
         assertThat(films.count(field("n").lt(1_000_000)).points()).isEqualTo(points.size());
         if (points.containsKey("50")) {
@@ -373,7 +373,7 @@ class FileDamageScenario {
         Map<String, Point> points = new TreeMap<>();
         ScrollRequest all =
                 ScrollRequest.all().limit(1000).withPayload(PayloadSelector.ALL).withVectors(VectorSelector.ALL);
-        for (Hit hit : grape.client().on("current").scrollAll(all)) {
+        for (Hit hit : grape.client().collection("current").scrollAll(all)) {
             points.put(hit.id().toString(), new Point(hit.id(), hit.vectors(), hit.payload()));
         }
         return points;

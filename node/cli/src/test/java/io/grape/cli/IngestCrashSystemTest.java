@@ -66,7 +66,7 @@ class IngestCrashSystemTest {
                 Process first = ingest(cluster, file);
                 awaitPoints(client, first, count / 5);
                 first.destroyForcibly().waitFor();
-                CollectionInfo stored = client.collection("words").info();
+                CollectionInfo stored = client.fixedCollection("words").info();
                 Map<Long, Long> observedVersions = new HashMap<>(versions(client, stored));
                 assertThat(directory.resolve("state")).exists();
 
@@ -90,7 +90,7 @@ class IngestCrashSystemTest {
                 assertThat(output).contains("\"rows\":" + count + ",\"points\":" + count + ",\"rejected\":0");
                 // If the import ended before the second kill, two nodes may still be starting.
                 monitor.awaitConvergence(TIMEOUT);
-                CollectionInfo collection = client.collection("words").info();
+                CollectionInfo collection = client.fixedCollection("words").info();
                 assertThat(collection.points()).isEqualTo(count);
                 assertThat(client.groupIds()).hasSize(3);
                 Map<Long, Long> finalVersions = versions(client, collection);
@@ -107,7 +107,8 @@ class IngestCrashSystemTest {
 
     private static Map<Long, Long> versions(GrapeClient client, CollectionInfo collection) {
         Map<Long, Long> versions = new HashMap<>();
-        for (Hit point : client.on(collection).scrollAll(ScrollRequest.all().limit(1000))) {
+        for (Hit point :
+                client.collection(collection).scrollAll(ScrollRequest.all().limit(1000))) {
             versions.put(point.id().number(), point.version());
         }
         return versions;
@@ -133,7 +134,7 @@ class IngestCrashSystemTest {
 
     private static void awaitPoints(GrapeClient client, Process ingester, int points) {
         Wait.until(points + " points, or the importer to exit", () -> {
-            return !ingester.isAlive() || client.collection("words").info().points() >= points;
+            return !ingester.isAlive() || client.fixedCollection("words").info().points() >= points;
         });
     }
 
@@ -143,7 +144,7 @@ class IngestCrashSystemTest {
         for (int nodeId = 1; nodeId <= 3; nodeId++) {
             WriteVerifier.Result result = new WriteVerifier(
                             words, id -> Payloads.toBytes(Payloads.empty().put("text", words.word(id))))
-                    .check(client.on(collection).onNode(nodeId), all);
+                    .check(client.collection(collection).onNode(nodeId), all);
             assertThat(result.checked()).isEqualTo(words.count());
             assertThat(result.missing()).as("lost on node %d", nodeId).isEmpty();
             assertThat(result.mismatched()).as("mismatched on node %d", nodeId).isEmpty();

@@ -242,7 +242,7 @@ class JoinSystemTest {
         int id = firstId;
         for (; !done.isDone(); id += 10) {
             write(client, points, id, 10);
-            assertThat(client.on(points)
+            assertThat(client.collection(points)
                             .query(QueryRequest.nearest(id).limit(1))
                             .hits())
                     .hasSize(1);
@@ -265,7 +265,7 @@ class JoinSystemTest {
     }
 
     private static void assertAllPresent(GrapeClient client, CollectionInfo points, int count) {
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .retrieve(RetrieveRequest.of(LongStream.range(0, count).toArray())))
                 .hasSize(count);
     }

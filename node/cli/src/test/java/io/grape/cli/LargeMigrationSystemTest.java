@@ -107,7 +107,7 @@ class LargeMigrationSystemTest {
                         () -> client.bulk().upsert(points, new PointBatch(1).add(bystander, new float[] {-1})));
                 var _ = new Load(
                         "searches",
-                        () -> assertThat(client.on(points)
+                        () -> assertThat(client.collection(points)
                                         .query(QueryRequest.nearest(0).limit(10))
                                         .hits())
                                 .hasSize(10))) {
@@ -123,9 +123,9 @@ class LargeMigrationSystemTest {
         }
         System.out.printf("Moved %d MiB in %d ms%n", SIZE_MIB, (System.nanoTime() - startNs) / 1_000_000);
         assertThat(client.shards().table().groupOf(0)).isEqualTo(destination);
-        assertThat(client.on(points).count().points()).isEqualTo(ids.length + 1);
+        assertThat(client.collection(points).count().points()).isEqualTo(ids.length + 1);
         for (int first = 0; first < ids.length; first += POINTS_PER_MIB) {
-            assertThat(client.on(points)
+            assertThat(client.collection(points)
                             .retrieve(RetrieveRequest.of(Arrays.copyOfRange(ids, first, first + POINTS_PER_MIB))
                                     .withVectors(VectorSelector.ALL)))
                     .hasSize(POINTS_PER_MIB)

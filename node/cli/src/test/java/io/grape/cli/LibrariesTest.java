@@ -94,7 +94,7 @@ class LibrariesTest {
                     .run(client);
         }
         // backup.md ends
-        assertThat(client.collection("films-copy").info().points()).isEqualTo(2);
+        assertThat(client.fixedCollection("films-copy").info().points()).isEqualTo(2);
 
         String source = Files.readString(Path.of("src/test/java/io/grape/cli/LibrariesTest.java"));
         for (String page : List.of("ingest.md", "backup.md")) {
@@ -115,7 +115,7 @@ class LibrariesTest {
                         .rejectsFile(directory.resolve("rejects"))
                         .run(fixed, files);
             }
-            assertThat(client.collection(name).info().points()).isEqualTo(2);
+            assertThat(client.fixedCollection(name).info().points()).isEqualTo(2);
         }
     }
 

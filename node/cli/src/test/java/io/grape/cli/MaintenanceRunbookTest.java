@@ -87,7 +87,7 @@ class MaintenanceRunbookTest {
                 assertThat(runbook.runNext(connect)).contains("archive");
                 runbook.runNext(connect);
                 Wait.until("writes to resume", () -> tryUpsert(client, "recent", written));
-                assertThat(client.collection("recent").info().points()).isEqualTo(written + 1);
+                assertThat(client.fixedCollection("recent").info().points()).isEqualTo(written + 1);
             }
         }
     }
@@ -105,7 +105,7 @@ class MaintenanceRunbookTest {
         try {
             client.bulk()
                     .upsert(
-                            client.collection(collection).info(),
+                            client.fixedCollection(collection).info(),
                             new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
             return true;
         } catch (GrapeException ex) {

@@ -167,8 +167,8 @@ class MigrateCommandTest {
 
         assertThat(migrate(ExitCode.OK, transport(usesGrpc))).contains("Verified 'empty'", "102 sampled points match");
 
-        assertThat(points(target.on("films"))).isEqualTo(before).isEqualTo(points(films));
-        CollectionSchema copied = target.collection("old films").info().schema();
+        assertThat(points(target.collection("films"))).isEqualTo(before).isEqualTo(points(films));
+        CollectionSchema copied = target.fixedCollection("old films").info().schema();
         assertThat(copied.columns()).isEqualTo(schema.columns());
         assertThat(copied.indexes()).isEqualTo(schema.indexes());
         assertThat(copied.metadata()).isEqualTo(schema.metadata());
@@ -190,9 +190,11 @@ class MigrateCommandTest {
         assertThat(migrate(ExitCode.OK, transport(usesGrpc))).contains("both sides have 43 points");
 
         assertThat(keys)
-                .map(key -> target.on("tenants").withShardKey(key).count().points())
+                .map(key ->
+                        target.collection("tenants").withShardKey(key).count().points())
                 .containsExactly(40L, 3L, 0L);
-        assertThat(points(target.on("tenants").withShardKey(keys.get(1)))).isEqualTo(others);
+        assertThat(points(target.collection("tenants").withShardKey(keys.get(1))))
+                .isEqualTo(others);
     }
 
     @Test
@@ -205,13 +207,13 @@ class MigrateCommandTest {
         source.createCollection("other", 2, Metric.DOT);
         assertThat(migrate(ExitCode.REJECTED, "-c", "other", "--as", "large")).contains("unfinished copy");
         large.delete(0, 1, 5999);
-        target.on("large").delete(0, 1);
+        target.collection("large").delete(0, 1);
 
         assertThat(migrate(ExitCode.OK, transport(true)))
                 .contains("Resumed after")
                 .doesNotContain("Copied 5,997");
 
-        assertThat(points(target.on("large"))).isEqualTo(points(large));
+        assertThat(points(target.collection("large"))).isEqualTo(points(large));
         assertThat(state).isEmptyDirectory();
     }
 
@@ -219,7 +221,7 @@ class MigrateCommandTest {
     void existingCollectionIsComparedButNotChanged() {
         source.createCollection("c", 2, Metric.DOT).upsert(numbered(4));
         assertThat(migrate(ExitCode.OK, "--json")).contains("\"differences\":[]", "\"runPoints\":4");
-        CollectionClient copy = target.on("c");
+        CollectionClient copy = target.collection("c");
         copy.delete(0);
         copy.upsert(Point.of(1, new float[] {1, 0.1f}), Point.of(2, new float[] {2, 0.2f}, Map.of("n", 2)));
         List<Point> before = points(copy);
@@ -244,7 +246,7 @@ class MigrateCommandTest {
 
         assertThat(migrate(ExitCode.OK)).contains("both sides have 30 points");
 
-        assertThat(SchemaCodec.encode(target.collection("strict").info().schema())
+        assertThat(SchemaCodec.encode(target.fixedCollection("strict").info().schema())
                         .toString())
                 .contains("\"max_query_limit\":7");
     }
@@ -259,10 +261,11 @@ class MigrateCommandTest {
             copyHalf(remote, "expiring");
         }
         // Stands for a point that was copied, and has since expired in the source.
-        target.on("expiring").upsert(Point.of(9, new float[] {1, 2}, Map.of("until", "2001-01-01")));
+        target.collection("expiring").upsert(Point.of(9, new float[] {1, 2}, Map.of("until", "2001-01-01")));
 
         assertThat(migrate(ExitCode.OK)).contains("both sides have 4 points");
-        assertThat(target.on("expiring").describe().schema().expiryField()).hasToString("until");
+        assertThat(target.collection("expiring").describe().schema().expiryField())
+                .hasToString("until");
         assertThat(migrate(ExitCode.OK)).contains("only compared", "4 sampled points match");
     }
 
@@ -275,15 +278,15 @@ class MigrateCommandTest {
         try (var remote = new QdrantSource(URI.create(gateway.httpUrl()), "", 0)) {
             copyHalf(remote, "sessions");
         }
-        target.on("sessions").upsert(Point.of(9, new float[] {1, 2}));
+        target.collection("sessions").upsert(Point.of(9, new float[] {1, 2}));
         assertThat(migrate(ExitCode.CHECK_FAILED)).contains("the copy has 4", "not enabled", "until");
-        CollectionSchema unfinished = target.on("sessions").describe().schema();
+        CollectionSchema unfinished = target.collection("sessions").describe().schema();
         assertThat(unfinished.expiryField()).isNull();
         assertThat(StrictMode.of(unfinished)).isNull();
 
-        target.on("sessions").delete(9);
+        target.collection("sessions").delete(9);
         assertThat(migrate(ExitCode.OK)).contains("both sides have 3 points");
-        CollectionSchema finished = target.on("sessions").describe().schema();
+        CollectionSchema finished = target.collection("sessions").describe().schema();
         assertThat(finished.expiryField()).isEqualTo(schema.expiryField());
         assertThat(StrictMode.of(finished)).isNotNull();
     }
@@ -304,13 +307,14 @@ class MigrateCommandTest {
                 throw new GrapeException(ErrorCode.IO_FAILURE, "interrupted");
             });
             assertThatThrownBy(() -> failing.run(config, file)).hasMessageContaining("Progress is saved");
-            assertThat(target.on(name).describe().schema().expiryField()).isNull();
+            assertThat(target.collection(name).describe().schema().expiryField())
+                    .isNull();
         }
 
         assertThat(Import.into(name).create(!isInterrupted).run(config, file).points())
                 .isEqualTo(30);
 
-        CollectionSchema finished = target.on(name).describe().schema();
+        CollectionSchema finished = target.collection(name).describe().schema();
         assertThat(finished.expiryField()).isEqualTo(schema.expiryField());
         assertThat(StrictMode.of(finished).limit(StrictMode.Limit.UPSERT_MAX_BATCHSIZE))
                 .isEqualTo(1);
@@ -345,7 +349,7 @@ class MigrateCommandTest {
                 "indexed",
                 plain.withIndex("a", PayloadIndex.of(IndexType.TEXT).explicitDefaults(List.of("lowercase"))));
         assertThat(migrate(ExitCode.OK)).contains("Verified");
-        target.on("indexed").createIndex("a", IndexType.KEYWORD);
+        target.collection("indexed").createIndex("a", IndexType.KEYWORD);
         assertThat(migrate(ExitCode.CHECK_FAILED)).contains("lacks the payload index 'a' of type text");
     }
 

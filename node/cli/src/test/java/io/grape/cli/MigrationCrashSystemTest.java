@@ -47,7 +47,7 @@ class MigrationCrashSystemTest {
                 acknowledged = stream.stop();
             }
             cluster.verifyAllNodes(acknowledged);
-            assertThat(cluster.client().on(cluster.collection()).count().points())
+            assertThat(cluster.client().collection(cluster.collection()).count().points())
                     .isGreaterThanOrEqualTo(acknowledged.cardinality());
         }
     }

@@ -116,7 +116,7 @@ class RebalanceCommandTest {
             assertThat(finished.isAutomatic()).isTrue();
             assertThat(rebalance("status")).contains("run 1 finished", "6 of 6 shards", "##] 100 %");
             assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
-            assertThat(client.collection("points").count().points()).isEqualTo(500);
+            assertThat(client.fixedCollection("points").count().points()).isEqualTo(500);
             assertThat(client.shards().run().moves()).isEmpty();
             assertReportsOversizedKey(client);
         }

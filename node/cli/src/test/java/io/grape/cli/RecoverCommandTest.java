@@ -109,7 +109,7 @@ class RecoverCommandTest {
         assertThat(out.toString()).contains("2 points");
         try (GrapeNode node = GrapeNode.launch(threeGroups(restored));
                 GrapeClient client = connect(port(node))) {
-            assertThat(client.collection("points").info().points()).isEqualTo(2);
+            assertThat(client.fixedCollection("points").info().points()).isEqualTo(2);
         }
     }
 
@@ -129,13 +129,13 @@ class RecoverCommandTest {
         try (GrapeNode node = GrapeNode.launch(TestNode.durableConfig(data, port));
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
-            CollectionInfo points = client.collection("points").info();
-            int hitCount = client.on(points)
+            CollectionInfo points = client.fixedCollection("points").info();
+            int hitCount = client.collection(points)
                     .query(QueryRequest.nearest(0, 1).limit(100))
                     .hits()
                     .size();
             client.bulk().upsert(points, new PointBatch(2).add(1000, new float[] {1000, 1}));
-            assertThat(client.on(points)
+            assertThat(client.collection(points)
                             .query(QueryRequest.nearest(0, 1).limit(100))
                             .hits())
                     .hasSize(hitCount + 1);

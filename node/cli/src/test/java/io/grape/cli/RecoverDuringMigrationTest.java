@@ -65,8 +65,9 @@ class RecoverDuringMigrationTest {
                 PointStore.open(PointStoreConfig.of(parent.resolve(Integer.toString(id)), columns, 8 << 20)));
         try (var machine = new DataStateMachine(stores, new IgnoredReplies(), StateLimits.INITIAL, shards)) {
             machine.setCatalog(new CatalogEntry(7, 2, List.of(CollectionDefinition.of(1, "points", 2, Metric.DOT))));
-            PointStore points =
-                    MappedStore.of(machine.catalog().byIdIncludingDropped(1).store()).points();
+            PointStore points = MappedStore.of(
+                            machine.catalog().byIdIncludingDropped(1).store())
+                    .points();
             LongStream.iterate(0, id -> id + 1)
                     .filter(id -> BEFORE.shardOf(1, 0, id) == 2)
                     .limit(groupId)

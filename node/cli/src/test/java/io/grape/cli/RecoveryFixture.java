@@ -75,12 +75,14 @@ final class RecoveryFixture implements AutoCloseable {
         for (int id = 0; id < count; id++) {
             batch.add(id, new float[] {id});
         }
-        client.bulk().upsert(client.collection(COLLECTION).info(), batch);
+        client.bulk().upsert(client.fixedCollection(COLLECTION).info(), batch);
     }
 
     static int countPoints(GrapeClient client) {
         long[] ids = LongStream.range(0, MAX_POINTS).toArray();
-        return client.collection(COLLECTION).retrieve(RetrieveRequest.of(ids)).size();
+        return client.fixedCollection(COLLECTION)
+                .retrieve(RetrieveRequest.of(ids))
+                .size();
     }
 
     String endpoint(int nodeId) {

@@ -61,7 +61,7 @@ class RecoveryScenario {
             try (GrapeClient early = nodes.connect(1)) {
                 RecoveryFixture.createPoints(early, 1);
                 assertThat(early.admin().clusterUid()).isNotEmpty();
-                CollectionClient films = early.on("films").withTimeout(Duration.ofMillis(500));
+                CollectionClient films = early.collection("films").withTimeout(Duration.ofMillis(500));
                 nodes.wipe(1);
                 nodes.start(1);
                 try (GrapeClient late = nodes.connect(1)) {

@@ -193,7 +193,7 @@ class ReplicasSystemTest {
         }
         restart();
         try (GrapeClient client = connect()) {
-            verifyWrites(client, client.collection("points").info(), acknowledged);
+            verifyWrites(client, client.fixedCollection("points").info(), acknowledged);
         }
     }
 
@@ -367,7 +367,8 @@ class ReplicasSystemTest {
 
     private static void verifyWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
+        List<Hit> result =
+                client.collection(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < POINTS; id++) {
             assertThat(result.get(id).id()).isEqualTo(PointId.of(id));
             assertThat(result.get(id).payload()).as("point %d", id).isEqualTo(TestPayloads.tree(acknowledged[id]));

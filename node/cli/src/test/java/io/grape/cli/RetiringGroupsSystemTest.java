@@ -213,7 +213,7 @@ class RetiringGroupsSystemTest {
     private static void verifyWritesSoFar(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] before = acknowledged.clone();
         long[] ids = LongStream.range(0, POINTS).toArray();
-        Map<PointId, Hit> stored = client.on(points).retrieve(RetrieveRequest.of(ids)).stream()
+        Map<PointId, Hit> stored = client.collection(points).retrieve(RetrieveRequest.of(ids)).stream()
                 .collect(Collectors.toMap(Hit::id, hit -> hit));
         for (int id = 0; id < POINTS; id++) {
             if (before[id] > 0) {
@@ -256,7 +256,8 @@ class RetiringGroupsSystemTest {
 
     private static void verifyWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
+        List<Hit> result =
+                client.collection(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < POINTS; id++) {
             assertThat(result.get(id).id()).isEqualTo(PointId.of(id));
             assertThat(result.get(id).payload()).as("point %d", id).isEqualTo(TestPayloads.tree(acknowledged[id]));

@@ -149,7 +149,7 @@ public final class StartupBenchmark {
             long connectedNs = System.nanoTime();
             long connectedCpuMs = cpuMs(process);
             CollectionInfo collection = client.node(0).listCollections().get(0);
-            QueryResult first = client.on(collection)
+            QueryResult first = client.collection(collection)
                     .onNode(0)
                     .query(QueryRequest.nearest(query).limit(10));
             long firstNs = System.nanoTime();
@@ -157,7 +157,7 @@ public final class StartupBenchmark {
             String threads = busiestThreads(process.pid());
             client.bulk()
                     .upsert(
-                            client.collection("points").info(),
+                            client.fixedCollection("points").info(),
                             new PointBatch(query.length).add(Long.MAX_VALUE - 7, query));
             long writtenNs = System.nanoTime();
             System.out.printf(

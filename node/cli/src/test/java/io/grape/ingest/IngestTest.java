@@ -124,10 +124,10 @@ class IngestTest {
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString())
                 .contains("\"rows\":3000", "\"points\":3000", "\"rejected\":0", "\"batches\":30", "\"duplicates\":0");
-        CollectionInfo all = client.collection("all").info();
+        CollectionInfo all = client.fixedCollection("all").info();
         assertThat(all.points()).isEqualTo(3000);
         assertThat(all.metric()).isEqualTo(Metric.EUCLIDEAN);
-        assertThat(client.on(all)
+        assertThat(client.collection(all)
                         .retrieve(RetrieveRequest.of(3000).withVectors(VectorSelector.ALL))
                         .getFirst()
                         .vector())
@@ -145,7 +145,7 @@ class IngestTest {
                 .as("%s", err)
                 .isEqualTo(ExitCode.OK);
         assertThat(err.toString()).contains("Indexing finished");
-        CollectionInfo bulk = client.collection("bulk").info();
+        CollectionInfo bulk = client.fixedCollection("bulk").info();
         assertThat(bulk.unindexedVectors()).isZero();
     }
 
@@ -166,7 +166,7 @@ class IngestTest {
                         line -> assertThat(line).contains("NOT_FINITE"),
                         line -> assertThat(line).contains("\"line\":5", "MALFORMED_MESSAGE", "invalid JSON"),
                         line -> assertThat(line).contains("PAYLOAD_TOO_LARGE"));
-        assertThat(client.collection("some").info().points()).isEqualTo(2);
+        assertThat(client.fixedCollection("some").info().points()).isEqualTo(2);
     }
 
     @Test
@@ -178,7 +178,7 @@ class IngestTest {
         assertThat(ingest(file, "again", "--create", "--metric", "cosine", "--first-id", "10"))
                 .isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("COLLECTION_EXISTS", "'again'", "euclidean", "cosine");
-        assertThat(client.collection("again").info().points()).isEqualTo(3);
+        assertThat(client.fixedCollection("again").info().points()).isEqualTo(3);
 
         assertThat(ingest(file, "again", "--create", "--metric", "euclidean")).isEqualTo(ExitCode.OK);
         assertThat(ingest(file, "again", "--create")).isEqualTo(ExitCode.OK);
@@ -255,7 +255,7 @@ class IngestTest {
 
     private static List<Point> points(String collection) {
         List<Point> points = new ArrayList<>();
-        client.on(collection)
+        client.collection(collection)
                 .scrollAll(ScrollRequest.all()
                         .limit(1000)
                         .withPayload(PayloadSelector.ALL)
@@ -286,7 +286,7 @@ class IngestTest {
                     .isZero();
         }
         JsonNode first = expected.get("first");
-        assertThat(client.collection(name).info().dimension())
+        assertThat(client.fixedCollection(name).info().dimension())
                 .isEqualTo(expected.get("dimension").asInt());
         assertThat(points(name)).hasSize(expected.get("points").asInt()).anySatisfy(point -> {
             assertThat(point.vectors()).isEqualTo(PointCodec.decodeVectors(first.get("vector")));
@@ -396,7 +396,8 @@ class IngestTest {
         assertThat(points("copy-" + name))
                 .hasSize(400)
                 .zipSatisfy(points(name), (copy, original) -> assertThat(copy).isEqualTo(original));
-        assertThat(SchemaCodec.encode(client.collection("copy-" + name).info().schema()))
+        assertThat(SchemaCodec.encode(
+                        client.fixedCollection("copy-" + name).info().schema()))
                 .isEqualTo(SchemaCodec.encode(schema));
         assertThat(run("export", file.toString(), name, "--where", "n < 10")).isZero();
         assertThat(out.toString()).contains("Exported 9 points");
@@ -441,7 +442,7 @@ class IngestTest {
                         .run();
             }
             assertThat(points("named")).hasSize(expected);
-            client.on(collection).update(Update.delete(Selector.ids(30)));
+            client.collection(collection).update(Update.delete(Selector.ids(30)));
         }
     }
 
@@ -504,7 +505,7 @@ class IngestTest {
             assertThat(resumed.duplicates()).isEqualTo(30);
             assertThat(resumed.runPoints()).isEqualTo(600);
         }
-        assertThat(client.on(collection)
+        assertThat(client.collection(collection)
                         .retrieve(RetrieveRequest.of(777).withVectors(VectorSelector.ALL))
                         .getFirst()
                         .vector())
@@ -518,7 +519,7 @@ class IngestTest {
         assertThat(ingest(file, "other", "--create")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("--restart");
         assertThat(ingest(file, "other", "--restart")).as("%s", err).isEqualTo(ExitCode.OK);
-        assertThat(client.collection("other").info().points()).isEqualTo(10);
+        assertThat(client.fixedCollection("other").info().points()).isEqualTo(10);
     }
 
     /** Row 50 is corrupt, so the first run fails with 50 rows checkpointed. */
@@ -533,7 +534,7 @@ class IngestTest {
         assertThat(ingest(file, "twin", "--create", "--batch", "10")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("use --restart to start over").doesNotContain("Progress is saved");
         assertThat(ingest(file, "twin", "--batch", "10", "--restart")).isEqualTo(ExitCode.FAULT);
-        assertThat(client.collection("twin").info().points()).isEqualTo(50);
+        assertThat(client.fixedCollection("twin").info().points()).isEqualTo(50);
     }
 
     @Test

@@ -151,7 +151,7 @@ class MultiGroupIngestTest {
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 4711);
         IngestResult first = run(4711, collection, file, initial);
         assertThat(first.points()).isEqualTo(ROWS);
-        assertThat(client.collection("killed").info().points()).isEqualTo(ROWS);
+        assertThat(client.fixedCollection("killed").info().points()).isEqualTo(ROWS);
         client.bulk().upsert(collection, new PointBatch(2).add(990, new float[] {-1, -1}));
 
         // Simulate a crash that left an older checkpoint, still within the deduplication window.
@@ -186,11 +186,11 @@ class MultiGroupIngestTest {
                 client.createCollection("keyed", inputs.schema(Metric.DOT)).info();
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 4712);
         assertThat(run(4712, collection, inputs, initial).inserted()).isEqualTo(120);
-        client.on(collection).withShardKey(ShardKey.of(5)).delete(17);
+        client.collection(collection).withShardKey(ShardKey.of(5)).delete(17);
 
         assertThat(run(4712, collection, inputs, initial).inserted()).isEqualTo(120);
-        assertThat(client.on(collection).count().points()).isEqualTo(119);
-        assertThat(client.on(collection).shardKeys()).hasSize(12);
+        assertThat(client.collection(collection).count().points()).isEqualTo(119);
+        assertThat(client.collection(collection).shardKeys()).hasSize(12);
     }
 
     /** Reproduces the importer's batching and returns the first row after the given number of batches. */
@@ -208,7 +208,7 @@ class MultiGroupIngestTest {
     }
 
     private static float[] vector(CollectionInfo collection, long id) {
-        Hit point = client.on(collection)
+        Hit point = client.collection(collection)
                 .retrieve(RetrieveRequest.of(id).withVectors(VectorSelector.ALL))
                 .getFirst();
         return point.vector();
@@ -244,7 +244,7 @@ class MultiGroupIngestTest {
         IngestResult resumed = run(next.clientId(), collection, file, next);
         assertThat(resumed.points()).isEqualTo(ROWS);
         assertThat(resumed.duplicates()).isZero();
-        assertThat(client.collection("moved").info().points()).isEqualTo(ROWS);
+        assertThat(client.fixedCollection("moved").info().points()).isEqualTo(ROWS);
         assertThat(writeCounts(client, collection.id()))
                 .hasSize(ROWS)
                 .allSatisfy((id, times) -> assertThat(times).isOne());

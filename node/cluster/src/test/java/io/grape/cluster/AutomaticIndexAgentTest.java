@@ -125,7 +125,8 @@ class AutomaticIndexAgentTest {
         Replica(int nodeId, Path directory) {
             state = new StateMachineFixture(directory, 4, this::withPayloadIndex);
             state.apply(new Requests().create(1, 1, "chunks", CollectionSchema.empty()));
-            store = MappedStore.of(state.machine.catalog().byIdIncludingDropped(1).store());
+            store = MappedStore.of(
+                    state.machine.catalog().byIdIncludingDropped(1).store());
 
             // The agent does not read the state of the metadata group, so both groups can share a state machine.
             List<HostedGroup> hosted = IntStream.of(HostedGroups.METADATA, 1)

@@ -50,8 +50,8 @@ class DroppedCollectionReaperTest {
         replica = new StateMachineFixture(directory, 4);
         for (int id = 1; id <= 2; id++) {
             replica.apply(new Requests().create(1, id, "c" + id, CollectionSchema.empty()));
-            MappedStore store =
-                    MappedStore.of(replica.machine.catalog().byIdIncludingDropped(id).store());
+            MappedStore store = MappedStore.of(
+                    replica.machine.catalog().byIdIncludingDropped(id).store());
             store.put(new Row().reset(0, 1, 1));
             store.publish();
             collectionBytes = store.points().fileBytes();

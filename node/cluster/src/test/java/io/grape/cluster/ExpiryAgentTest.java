@@ -233,7 +233,8 @@ class ExpiryAgentTest {
     }
 
     private List<Long> ids() {
-        try (StoreView view = replica.machine.catalog().byIdIncludingDropped(1).store().newView()) {
+        try (StoreView view =
+                replica.machine.catalog().byIdIncludingDropped(1).store().newView()) {
             return IntStream.range(0, view.begin().rowCount())
                     .filter(view::isLive)
                     .mapToObj(view::idLow)

@@ -48,17 +48,17 @@ class KeyAvailabilityTest {
             // The gateway runs on node 0, so it has to reach another node.
             ShardKey up = keyOn(1, early.shards().table(), id);
             ShardKey down = keyOn(STOPPED_NODE, early.shards().table(), id);
-            early.on("tenants").createShardKey(down);
+            early.collection("tenants").createShardKey(down);
 
             cluster.stop(STOPPED_NODE);
 
-            assertWorksInJava(early.on("tenants"), up, down);
+            assertWorksInJava(early.collection("tenants"), up, down);
             // Neither this client nor the gateway has looked the collection up before.
             try (GrapeClient late = connect(cluster)) {
-                assertWorksInJava(late.on("tenants"), up, down);
+                assertWorksInJava(late.collection("tenants"), up, down);
             }
             assertWorksInRest(cluster, up);
-            CollectionClient impatient = early.on("tenants").withTimeout(Duration.ofMillis(300));
+            CollectionClient impatient = early.collection("tenants").withTimeout(Duration.ofMillis(300));
             assertThatThrownBy(() -> impatient.withShardKey(down).count()).isInstanceOf(GrapeException.class);
             assertThatThrownBy(() -> impatient.count()).isInstanceOf(GrapeException.class);
         }

@@ -22,12 +22,13 @@ class QuorumLossTest {
     @Test
     void lastOfThreeNodesExplainsTheMissingQuorumAndServesLocalReads(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.start(directory, 3, false);
-                GrapeClient client =
-                        GrapeClient.connect(cluster.node(0).clientConfig().build())) {
+                GrapeClient client = GrapeClient.connect(cluster.node(0)
+                        .clientConfig()
+                        .failWithoutQuorum(cluster.host(0).shards()::missingQuorum)
+                        .build())) {
             cluster.send("PUT", "/collections/films", SCHEMA);
             cluster.send("PUT", POINTS, UPSERT);
-            client.failWithoutQuorum(cluster.host(0).shards()::missingQuorum);
-            CollectionClient local = client.on("films").withConsistency(Consistency.LOCAL);
+            CollectionClient local = client.collection("films").withConsistency(Consistency.LOCAL);
             Wait.until("the point to reach node 0", () -> local.count().points() == 1);
 
             cluster.stop(1);
@@ -52,7 +53,8 @@ class QuorumLossTest {
             assertThat(local.count().points()).isOne();
             try (GrapeClient late =
                     GrapeClient.connect(cluster.node(0).clientConfig().build())) {
-                assertThat(late.on("films", Consistency.LOCAL).count().points()).isOne();
+                assertThat(late.collection("films", Consistency.LOCAL).count().points())
+                        .isOne();
             }
             assertThat(cluster.send("GET", "/grape/v1/cluster", "").body()).contains("\"red\"");
         }

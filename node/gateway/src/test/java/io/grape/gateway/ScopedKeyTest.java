@@ -151,15 +151,17 @@ class ScopedKeyTest {
 
     @Test
     void knowingAnIdOrChangingANameGainsNothing() {
-        CollectionInfo theirs = admin.collection("theirs").info();
+        CollectionInfo theirs = admin.fixedCollection("theirs").info();
         List<Runnable> attempts = List.of(
-                () -> tenant.on(theirs)
+                () -> tenant.collection(theirs)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(1).limit(1)),
-                () -> tenant.on(theirs).delete(1),
-                () -> tenant.on(theirs).withConsistency(Consistency.LOCAL).count(),
-                () -> tenant.on(theirs).rename("mine-now"),
-                () -> tenant.on("mine").rename("other"),
+                () -> tenant.collection(theirs).delete(1),
+                () -> tenant.collection(theirs)
+                        .withConsistency(Consistency.LOCAL)
+                        .count(),
+                () -> tenant.collection(theirs).rename("mine-now"),
+                () -> tenant.collection("mine").rename("other"),
                 () -> tenant.updateAliases(AliasAction.create("mine-now", "theirs")),
                 () -> tenant.updateAliases(AliasAction.create("other", "mine")),
                 () -> tenant.updateAliases(AliasAction.rename("inward", "mine-now")),
@@ -171,8 +173,9 @@ class ScopedKeyTest {
                 () -> tenant.createCollection("_restoring-1@mine", 1, Metric.DOT),
                 () -> tenant.createCollection("_restoring-@theirs", 1, Metric.DOT),
                 () -> tenant.bulk().publish(theirs, "mine", List.of(), true),
-                () -> tenant.bulk().publish(tenant.collection("mine").info(), "theirs", List.of(), true),
-                () -> tenant.bulk().publish(tenant.collection("mine").info(), "mine", List.of("mine-outward"), true),
+                () -> tenant.bulk().publish(tenant.fixedCollection("mine").info(), "theirs", List.of(), true),
+                () -> tenant.bulk()
+                        .publish(tenant.fixedCollection("mine").info(), "mine", List.of("mine-outward"), true),
                 () -> tenant.admin().drain(0),
                 tenant::status);
         assertThat(attempts)
@@ -197,7 +200,7 @@ class ScopedKeyTest {
 
         assertThat(List.of(recover("mine-copy", mine), recover("mine-copy", mine)))
                 .containsOnly(200);
-        assertThat(tenant.on("mine-copy").count().points()).isEqualTo(1);
+        assertThat(tenant.collection("mine-copy").count().points()).isEqualTo(1);
         tenant.dropCollection("mine-copy");
     }
 
@@ -211,7 +214,7 @@ class ScopedKeyTest {
             tenant.updateAliases(AliasAction.create(alias, "mine-again"));
             assertThat(admin.listCollections()).noneMatch(info -> info.name().startsWith("_"));
         }
-        assertThat(tenant.collection("mine-again").info().aliases())
+        assertThat(tenant.fixedCollection("mine-again").info().aliases())
                 .containsExactlyInAnyOrder("mine-first", "mine-second");
         tenant.dropCollection("mine-again");
     }
@@ -231,9 +234,9 @@ class ScopedKeyTest {
     @Test
     void cachedNameFollowsARenameOutOfScope() {
         tenant.createCollection("mine-live", 1, Metric.DOT);
-        CollectionClient live = tenant.on("mine-live");
+        CollectionClient live = tenant.collection("mine-live");
         live.upsert(Point.of(1));
-        admin.on("mine-live").rename("archived");
+        admin.collection("mine-live").rename("archived");
         admin.createCollection("mine-live", 1, Metric.DOT);
         assertThat(live.count().points()).isZero();
     }
@@ -241,10 +244,10 @@ class ScopedKeyTest {
     @Test
     void changeFeedOmitsOtherCollections() {
         assertThat(changedCollections(admin))
-                .contains(admin.collection("theirs").info().id());
+                .contains(admin.fixedCollection("theirs").info().id());
         Set<Integer> changed = new HashSet<>(changedCollections(tenant));
         tenant.listDroppedCollections().forEach(own -> changed.remove(own.id()));
-        assertThat(changed).containsOnly(admin.collection("mine").info().id());
+        assertThat(changed).containsOnly(admin.fixedCollection("mine").info().id());
     }
 
     private static List<Integer> changedCollections(GrapeClient client) {

@@ -46,7 +46,7 @@ class StrictModeTest {
     @Test
     void changedSettingsBindClientsThatCachedTheCollection() {
         try (GrapeClient client = connect()) {
-            List<CollectionClient> views = List.of(client.on(NAME), client.collection(NAME));
+            List<CollectionClient> views = List.of(client.collection(NAME), client.fixedCollection(NAME));
             QueryRequest search = QueryRequest.nearest(1f).limit(2);
             restrict("max_query_limit:1");
             for (CollectionClient view : views) {
@@ -57,7 +57,7 @@ class StrictModeTest {
             views.forEach(view -> assertThat(view.query(search).hits()).hasSize(2));
 
             send(400, "POST", "/points/query", "{limit:3}");
-            client.on(NAME).setStrictMode(StrictMode.enabled(false));
+            client.collection(NAME).setStrictMode(StrictMode.enabled(false));
             send(200, "POST", "/points/query", "{limit:3}");
             assertThat(views.getLast().delete(1).changed()).isEqualTo(1);
         }
@@ -67,7 +67,7 @@ class StrictModeTest {
     void nodeChecksTheRequestsThatNoClientChecks() {
         restrict("max_query_limit:1,upsert_max_batchsize:0");
         try (GrapeClient client = connect()) {
-            CollectionInfo info = client.collection(NAME).info();
+            CollectionInfo info = client.fixedCollection(NAME).info();
             assertThatThrownBy(() -> client.bulk().upsert(info, new PointBatch(1).add(3, new float[] {3})))
                     .hasMessageContaining("upsert_max_batchsize");
             CompletableFuture<ErrorCode> outcome = new CompletableFuture<>();

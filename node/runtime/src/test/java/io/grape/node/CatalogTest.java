@@ -98,7 +98,7 @@ class CatalogTest {
 
     private static CollectionInfo filled(String name) {
         CollectionInfo info = admin.createCollection(name, 1, Metric.MANHATTAN).info();
-        admin.on(info)
+        admin.collection(info)
                 .upsert(IntStream.range(0, POINTS)
                         .mapToObj(id -> Point.of(id, new float[] {id}, Map.of("in", name, "n", 0)))
                         .toList());
@@ -126,12 +126,12 @@ class CatalogTest {
         CollectionInfo blue = filled("blue");
         CollectionInfo green = filled("green");
         admin.updateAliases(AliasAction.create("live", "blue"));
-        CollectionClient live = user.on("live");
+        CollectionClient live = user.collection("live");
         CompletableFuture<Void> switches = CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 21; i++) {
                 String target = i % 2 == 0 ? "green" : "blue";
                 admin.updateAliases(AliasAction.delete("live"), AliasAction.create("live", target));
-                assertThat(common(admin.on("live"), "in").stringValue()).isEqualTo(target);
+                assertThat(common(admin.collection("live"), "in").stringValue()).isEqualTo(target);
             }
         });
         int increments = 0;
@@ -144,8 +144,8 @@ class CatalogTest {
         } while (!switches.isDone());
         switches.join();
         assertThat(common(live, "in").stringValue()).isEqualTo("green");
-        assertThat(common(user.on(blue), "n").intValue()
-                        + common(user.on(green), "n").intValue())
+        assertThat(common(user.collection(blue), "n").intValue()
+                        + common(user.collection(green), "n").intValue())
                 .isEqualTo(increments);
     }
 
@@ -161,9 +161,9 @@ class CatalogTest {
         assertRejected(
                 ErrorCode.COLLECTION_EXISTS, () -> admin.createNewCollection("Fïlms 1", CollectionSchema.empty()));
         assertRejected(ErrorCode.UNKNOWN_COLLECTION, () -> admin.dropCollection("a"));
-        admin.on("a").rename("films");
+        admin.collection("a").rename("films");
         assertThat(user.aliases()).isEqualTo(Map.of("a", "films"));
-        CollectionClient view = user.on("a");
+        CollectionClient view = user.collection("a");
         admin.dropCollection("films");
         assertThat(user.aliases()).isEmpty();
         assertRejected(ErrorCode.UNKNOWN_COLLECTION, () -> view.count(Filter.all()));
@@ -173,8 +173,8 @@ class CatalogTest {
     @Test
     void viewFollowsSchemaChangesAndRecreation() {
         CollectionInfo first = filled("docs");
-        CollectionClient docs = user.on("docs");
-        CollectionClient schema = admin.on(first);
+        CollectionClient docs = user.collection("docs");
+        CollectionClient schema = admin.collection(first);
         schema.addVector("v", VectorSpec.dense(2, Metric.DOT));
         docs.update(Update.updateVectors(Point.of(3).vector("v", 1, 2)));
         assertThat(docs.query(nearest(1, 1).using("v")).hits())
@@ -197,13 +197,15 @@ class CatalogTest {
         schema.dropIndex("in");
         assertRejected(ErrorCode.BAD_REQUEST, () -> docs.facet(FacetRequest.of("in")));
 
-        assertThat(user.on(first).query(QueryRequest.nearest(4.1f).limit(3)).hits())
+        assertThat(user.collection(first)
+                        .query(QueryRequest.nearest(4.1f).limit(3))
+                        .hits())
                 .extracting(hit -> hit.id().number())
                 .containsExactly(4L, 5L, 3L);
         schema.dropVector("");
         assertRejected(
                 ErrorCode.UNKNOWN_VECTOR,
-                () -> user.on(first)
+                () -> user.collection(first)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(new float[1]).limit(1)));
         assertRejected(
@@ -219,8 +221,8 @@ class CatalogTest {
     @Test
     @Tag("extended")
     void callsThatRaceWithADroppedVectorFailCleanly() {
-        CollectionClient schema = admin.on(filled("racing"));
-        CollectionClient racing = user.on("racing");
+        CollectionClient schema = admin.collection(filled("racing"));
+        CollectionClient racing = user.collection("racing");
         CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 10; i++) {
                 schema.addVector("v", VectorSpec.dense(1, Metric.DOT));
@@ -250,10 +252,11 @@ class CatalogTest {
         }
         assertRejected(ErrorCode.COLLECTION_LIMIT, () -> admin.createCollection("more", large));
         assertRejected(
-                ErrorCode.COLLECTION_LIMIT, () -> admin.on("large0").setMetadata(Map.of("b", "x".repeat(50_000))));
+                ErrorCode.COLLECTION_LIMIT,
+                () -> admin.collection("large0").setMetadata(Map.of("b", "x".repeat(50_000))));
         admin.updateAliases(AliasAction.create("kept", "large1"));
-        admin.on("kept").addVector("words", VectorSpec.bm25());
-        admin.on("kept").upsert(Point.of(1).vector("words", Vector.text("running dogs")));
+        admin.collection("kept").addVector("words", VectorSpec.bm25());
+        admin.collection("kept").upsert(Point.of(1).vector("words", Vector.text("running dogs")));
         List<CollectionDefinition> before =
                 user.listCollections().stream().map(CollectionInfo::definition).toList();
         stop();
@@ -263,7 +266,7 @@ class CatalogTest {
                         .toList()
                         .equals(before))
                 .isTrue();
-        assertThat(user.on("kept")
+        assertThat(user.collection("kept")
                         .query(QueryRequest.text("dog").using("words"))
                         .hits())
                 .hasSize(1);

@@ -82,7 +82,7 @@ class CollectionOperationsTest {
 
     private static boolean isUnknown(CollectionInfo collection) {
         try {
-            grape.client().on(collection).count();
+            grape.client().collection(collection).count();
             return false;
         } catch (GrapeException ex) {
             return ex.code() == ErrorCode.UNKNOWN_COLLECTION;
@@ -92,10 +92,10 @@ class CollectionOperationsTest {
     @Test
     void countsLivePoints() {
         CollectionInfo collection = createCollection("counted", 20);
-        WriteResult deleted = grape.client().on(collection).delete(3, 4, 99);
-        assertThat(grape.client().on(collection).count().points()).isEqualTo(18);
+        WriteResult deleted = grape.client().collection(collection).delete(3, 4, 99);
+        assertThat(grape.client().collection(collection).count().points()).isEqualTo(18);
         assertThat(grape.client()
-                        .on(collection)
+                        .collection(collection)
                         .withConsistency(Consistency.atLeast(deleted.position()))
                         .count()
                         .positions()
@@ -118,14 +118,14 @@ class CollectionOperationsTest {
                         new PointBatch(2).add(uuid, new float[] {9, 9}, null).add(-1, new float[] {8, 8}));
         ScrollRequest request = ScrollRequest.all().limit(30).withVectors(VectorSelector.ALL);
 
-        ScrollPage first = grape.client().on(collection).scroll(request);
+        ScrollPage first = grape.client().collection(collection).scroll(request);
         assertThat(first.points()).hasSize(30);
         assertThat(first.points().get(7).vector()).containsExactly(7, 1);
         assertThat(first.nextOffset()).isEqualTo(PointId.of(30));
-        grape.client().on(collection).delete(30, 51);
+        grape.client().collection(collection).delete(30, 51);
 
         // Ids are compared as unsigned: -1 is the largest numeric id, and UUIDs sort after it.
-        assertThat(grape.client().on(collection).scrollAll(request.offset(first.nextOffset())))
+        assertThat(grape.client().collection(collection).scrollAll(request.offset(first.nextOffset())))
                 .extracting(Hit::id)
                 .hasSize(70)
                 .isSorted()
@@ -146,13 +146,13 @@ class CollectionOperationsTest {
                     .upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, TestPayloads.ofLength(1 << 20)));
         }
         ScrollPage page =
-                grape.client().on(collection).scroll(ScrollRequest.all().limit(Integer.MAX_VALUE));
+                grape.client().collection(collection).scroll(ScrollRequest.all().limit(Integer.MAX_VALUE));
         assertThat(page.points())
                 .extracting(point -> point.payload().toString().length())
                 .hasSize(ids.length)
                 .containsOnly(1 << 20);
         assertThat(page.nextOffset()).isNull();
-        assertThat(grape.client().on(collection).retrieve(RetrieveRequest.of(ids)))
+        assertThat(grape.client().collection(collection).retrieve(RetrieveRequest.of(ids)))
                 .extracting(Hit::id)
                 .isEqualTo(PointId.list(ids));
     }
@@ -160,10 +160,10 @@ class CollectionOperationsTest {
     @Test
     void renamePreservesIdAndPoints() {
         CollectionInfo before = createCollection("old-name", 5);
-        CollectionInfo after = grape.client().on(before).rename("new-name");
+        CollectionInfo after = grape.client().collection(before).rename("new-name");
         assertThat(after.id()).isEqualTo(before.id());
         assertThat(after.points()).isEqualTo(5);
-        assertRejected(() -> grape.client().collection("old-name"), ErrorCode.UNKNOWN_COLLECTION);
+        assertRejected(() -> grape.client().fixedCollection("old-name"), ErrorCode.UNKNOWN_COLLECTION);
         assertThat(grape.client()
                         .bulk()
                         .upsert(before, new PointBatch(2).add(99, new float[] {1, 1}))
@@ -171,9 +171,9 @@ class CollectionOperationsTest {
                 .as("writes address the collection by id")
                 .isOne();
         createCollection("taken", 1);
-        assertRejected(() -> grape.client().on(after).rename("taken"), ErrorCode.COLLECTION_EXISTS);
-        assertRejected(() -> grape.client().on(after).rename("not/a/name"), ErrorCode.VALIDATION_FAILED);
-        assertThat(grape.client().on(after).rename("new-name").id()).isEqualTo(before.id());
+        assertRejected(() -> grape.client().collection(after).rename("taken"), ErrorCode.COLLECTION_EXISTS);
+        assertRejected(() -> grape.client().collection(after).rename("not/a/name"), ErrorCode.VALIDATION_FAILED);
+        assertThat(grape.client().collection(after).rename("new-name").id()).isEqualTo(before.id());
     }
 
     @Test
@@ -195,9 +195,9 @@ class CollectionOperationsTest {
                                 collection,
                                 new PointBatch(2).add(1, new float[] {9, 9}).ifVersion(12345)),
                 ErrorCode.VERSION_MISMATCH);
-        grape.client().on(collection).delete(777);
+        grape.client().collection(collection).delete(777);
         WriteResult deleted = PlainMessages.delete(grape.client(), collection, new long[] {2}, null);
-        grape.client().on(collection).rename("fed-later");
+        grape.client().collection(collection).rename("fed-later");
         grape.client().dropCollection("fed-later");
 
         List<Change> changes = new ArrayList<>();
@@ -280,7 +280,7 @@ class CollectionOperationsTest {
                 batch.add(i, new float[] {i, 1});
             }
             multiGroup.client().bulk().upsert(collection, batch);
-            var operations = multiGroup.client().on(collection);
+            var operations = multiGroup.client().collection(collection);
             assertThat(operations.count().points()).isEqualTo(90);
             assertThat(operations.count().positions()).hasSize(3);
             List<Long> ids = new ArrayList<>();

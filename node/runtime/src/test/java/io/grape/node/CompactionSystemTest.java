@@ -70,7 +70,7 @@ class CompactionSystemTest {
         try (GrapeNode restarted = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
             assertThat(restarted.config().nodeId()).isZero();
-            CollectionInfo points = client.collection("points").info();
+            CollectionInfo points = client.fixedCollection("points").info();
             assertPoints(client, points, round);
             write(client, points, round + 1);
             assertPoints(client, points, round + 1);
@@ -85,7 +85,7 @@ class CompactionSystemTest {
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
             CollectionInfo info =
                     client.createCollection("points", 2, Metric.EUCLIDEAN).info();
-            CollectionClient points = client.on(info);
+            CollectionClient points = client.collection(info);
             write(client, info, 0);
             PointBatch others = new PointBatch(2);
             LongStream.range(POINTS, 5 * POINTS).forEach(id -> others.add(id, new float[] {id % POINTS, id}));
@@ -106,7 +106,7 @@ class CompactionSystemTest {
         }
         try (GrapeNode _ = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
-            assertPoints(client, client.collection("points").info(), 1);
+            assertPoints(client, client.fixedCollection("points").info(), 1);
         }
     }
 
@@ -119,12 +119,13 @@ class CompactionSystemTest {
     }
 
     private static void assertPoints(GrapeClient client, CollectionInfo points, int round) {
-        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL));
+        List<Hit> result =
+                client.collection(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL));
         assertThat(result).hasSize(POINTS);
         for (int i = 0; i < POINTS; i++) {
             assertThat(result.get(i).vector()).containsExactly(i, round);
         }
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .query(QueryRequest.nearest(7, round).limit(1))
                         .hits()
                         .getFirst()

@@ -94,7 +94,7 @@ class CorruptStoreSystemTest {
     }
 
     private static boolean hasPoint(GrapeClient client, CollectionInfo points, int id) {
-        return client.on(points)
+        return client.collection(points)
                         .onNode(2)
                         .retrieve(RetrieveRequest.of(id).withVectors(VectorSelector.ALL))
                         .size()

@@ -88,13 +88,13 @@ class DamagedDropSystemTest {
         try (EmbeddedGrape grape = running) {
             GrapeClient client = grape.client();
             Wait.until("the removal", () -> {
-                client.on("live").upsert(point(POINTS));
+                client.collection("live").upsert(point(POINTS));
                 return client.listDroppedCollections().isEmpty();
             });
             Wait.until("the files to be deleted", () -> countStores() == 1);
         }
         try (EmbeddedGrape grape = start()) {
-            assertThat(grape.client().on("live").count().points()).isEqualTo(POINTS + 1);
+            assertThat(grape.client().collection("live").count().points()).isEqualTo(POINTS + 1);
         }
     }
 

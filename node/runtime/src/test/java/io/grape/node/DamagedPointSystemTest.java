@@ -130,37 +130,37 @@ class DamagedPointSystemTest {
         stop();
         flip(other, Value.DENSE);
         start();
-        assertContained(client.on("other"), Value.DENSE);
+        assertContained(client.collection("other"), Value.DENSE);
         for (Value value : Value.values()) {
-            assertContained(client.on(value.name()), value);
+            assertContained(client.collection(value.name()), value);
         }
 
         Wait.until("red", () -> client.admin().status().health() == ClusterHealth.RED);
         client.dropCollection("other");
         Wait.until("its removal", () -> client.listDroppedCollections().isEmpty());
-        client.on("PAYLOAD").upsert(point(DAMAGED));
-        client.bulk().upsert(client.collection("DENSE").info(), new PointBatch(2).add(DAMAGED, new float[2]));
-        client.on("NAMED").update(Update.delete(Selector.ids(DAMAGED)));
-        client.collection("SPARSE").delete(DAMAGED);
-        client.on("MULTI").update(Update.delete(Selector.where(Filter.hasId(DAMAGED))));
+        client.collection("PAYLOAD").upsert(point(DAMAGED));
+        client.bulk().upsert(client.fixedCollection("DENSE").info(), new PointBatch(2).add(DAMAGED, new float[2]));
+        client.collection("NAMED").update(Update.delete(Selector.ids(DAMAGED)));
+        client.fixedCollection("SPARSE").delete(DAMAGED);
+        client.collection("MULTI").update(Update.delete(Selector.where(Filter.hasId(DAMAGED))));
         assertClearedBy(Value.PAYLOAD, points -> points.update(Update.clearPayload(Selector.ids(DAMAGED))));
         assertClearedBy(
                 Value.NAMED,
                 points -> points.update(Update.updateVectors(Point.of(DAMAGED).vector("named", 1, 2))));
         assertClearedBy(Value.SPARSE, points -> points.dropVector("sparse"));
         Wait.until("green", () -> health().contains("\"green\"") && !health().contains("damaged"));
-        client.listCollections().forEach(collection -> assertUsable(client.on(collection)));
+        client.listCollections().forEach(collection -> assertUsable(client.collection(collection)));
         stop();
         start();
-        client.listCollections().forEach(collection -> assertUsable(client.on(collection)));
-        client.on("PAYLOAD").compact();
+        client.listCollections().forEach(collection -> assertUsable(client.collection(collection)));
+        client.collection("PAYLOAD").compact();
     }
 
     private void assertContained(CollectionClient points, Value value) {
         assertDamaged(() -> points.update(Update.increment(Selector.where(Filter.all()), "views", 1)));
         assertDamaged(() -> read(points, Filter.all()));
-        assertDamaged(() ->
-                client.on(points.info()).retrieve(RetrieveRequest.of(DAMAGED).withVectors(VectorSelector.ALL)));
+        assertDamaged(() -> client.collection(points.info())
+                .retrieve(RetrieveRequest.of(DAMAGED).withVectors(VectorSelector.ALL)));
         if (value == Value.PAYLOAD) {
             points.createIndex("title", IndexType.KEYWORD);
             assertThat(points.indexedPoints("title")).isEqualTo(1);
@@ -199,12 +199,13 @@ class DamagedPointSystemTest {
                 .hasMessageContainingAll("committed entry", "point 7", "grape recover");
         stop();
         start();
-        assertThatThrownBy(() -> client.on("points").count(Filter.all()))
+        assertThatThrownBy(() -> client.collection("points").count(Filter.all()))
                 .hasMessageContainingAll("committed entry", "point 7", "grape recover");
         stop();
         assertThat(flip(file, "uitle7")).isTrue();
         start();
-        assertThat(client.on("points").count(field("views").gt(0)).points()).isEqualTo(1);
+        assertThat(client.collection("points").count(field("views").gt(0)).points())
+                .isEqualTo(1);
     }
 
     @Test

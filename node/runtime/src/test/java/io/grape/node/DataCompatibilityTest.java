@@ -83,7 +83,7 @@ class DataCompatibilityTest {
     }
 
     private static void verify(GrapeClient client) {
-        CollectionClient films = client.on("current");
+        CollectionClient films = client.collection("current");
         assertThat(films.describe().name()).isEqualTo("films");
         assertThat(films.describe().points()).isEqualTo(POINTS);
         List<Hit> stored = films.scroll(ScrollRequest.where(field("n").lt(POINTS))
@@ -106,7 +106,8 @@ class DataCompatibilityTest {
         assertThat(films.count(field("n").between(10, 109)).points()).isEqualTo(100);
         assertThat(films.count(field("n").eq(1001)).points()).isOne();
         assertThat(films.count(field("title").text("film")).points()).isEqualTo(POINTS - 1);
-        assertThat(client.on("tenants").withShardKey(KEY).count().points()).isOne();
+        assertThat(client.collection("tenants").withShardKey(KEY).count().points())
+                .isOne();
         assertThat(client.undropCollection("dropped", "dropped").count().points())
                 .isOne();
         assertThat(nearest(films, 50, 1)).isEqualTo(PointId.of(50));
@@ -159,12 +160,13 @@ class DataCompatibilityTest {
         }
         try (EmbeddedGrape grape = start(data, 100_000)) {
             GrapeClient client = grape.client();
-            CollectionInfo films = client.collection("films").info();
+            CollectionInfo films = client.fixedCollection("films").info();
             client.updateAliases(AliasAction.create("current", "films"));
             client.admin().recordBackup();
-            client.on(films).delete(0);
+            client.collection(films).delete(0);
             client.bulk().upsert(films, new PointBatch(2).add(LOGGED_ID, new float[] {-9, -9}, null));
-            client.on(films).update(Update.increment(Selector.where(field("n").eq(1)), "n", 1000));
+            client.collection(films)
+                    .update(Update.increment(Selector.where(field("n").eq(1)), "n", 1000));
             // A shutdown would take a checkpoint.
             copy(data, data.resolveSibling("crashed"));
         }

@@ -83,10 +83,11 @@ class DiskFullSystemTest {
 
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             GrapeClient client = grape.client();
-            CollectionInfo points = client.collection("points").info();
+            CollectionInfo points = client.fixedCollection("points").info();
             long[] ids = {0, written - 1, written};
-            assertThat(client.on(points).retrieve(RetrieveRequest.of(ids))).hasSize(2);
-            assertThat(client.on(points).delete(0).changed()).isOne();
+            assertThat(client.collection(points).retrieve(RetrieveRequest.of(ids)))
+                    .hasSize(2);
+            assertThat(client.collection(points).delete(0).changed()).isOne();
 
             CollectionInfo next =
                     client.createCollection("next", DIMENSION, Metric.DOT).info();
@@ -136,13 +137,14 @@ class DiskFullSystemTest {
                     .anyMatch(reason -> reason.contains("journal.min-free-mib is 48"));
             assertThat(tryUpsert(client, points, 2)).isFalse();
             assertThat(catchThrowableOfType(
-                            GrapeException.class, () -> client.on(points).update(setPayload)))
+                            GrapeException.class,
+                            () -> client.collection(points).update(setPayload)))
                     .hasMessageContaining("journal.min-free-mib is 48");
 
             disk.leaveFree(50);
             Wait.until("green", () -> client.admin().status().health() == ClusterHealth.GREEN);
             assertThat(tryUpsert(client, points, 2)).isTrue();
-            client.on(points).update(setPayload);
+            client.collection(points).update(setPayload);
         }
     }
 
@@ -188,7 +190,8 @@ class DiskFullSystemTest {
 
         disk.freeSpace();
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
-            assertThat(grape.client().collection("points").delete(7).changed()).isOne();
+            assertThat(grape.client().fixedCollection("points").delete(7).changed())
+                    .isOne();
         }
     }
 
@@ -205,10 +208,10 @@ class DiskFullSystemTest {
             GrapeException ex = null;
             int deleted = 0;
             while (ex == null && deleted < 5) {
-                client.on(points).delete(deleted++);
+                client.collection(points).delete(deleted++);
                 disk.fill();
                 ex = catchThrowableOfType(
-                        GrapeException.class, () -> client.on(points).compact());
+                        GrapeException.class, () -> client.collection(points).compact());
             }
 
             assertThat(ex).isNotNull();
@@ -216,9 +219,9 @@ class DiskFullSystemTest {
             assertThat(ex.getMessage()).containsPattern("compacted 0 of 1 replicas.*needs \\d+ bytes");
             disk.freeSpace();
             Wait.until("writes to resume", () -> tryUpsert(client, points, 10));
-            CompactionResult result = client.on(points).compact();
+            CompactionResult result = client.collection(points).compact();
             assertThat(result.bytesAfter()).isLessThan(result.bytesBefore());
-            assertThat(client.collection("points").info().points()).isEqualTo(11 - deleted);
+            assertThat(client.fixedCollection("points").info().points()).isEqualTo(11 - deleted);
         }
     }
 

@@ -51,9 +51,9 @@ class DiskUsageSystemTest {
                 CollectionInfo points =
                         client.createCollection("points", INDEXED).info();
                 insert(client, points, 1_000);
-                client.on(points).delete(LongStream.range(10, 1_000).toArray());
+                client.collection(points).delete(LongStream.range(10, 1_000).toArray());
 
-                CompactionResult result = client.on(points).compact();
+                CompactionResult result = client.collection(points).compact();
 
                 assertThat(result.replicas()).hasSize(3 * client.groupIds().size());
                 assertThat(result.bytesBefore()).isGreaterThan(3L * 1_000 * DIMENSION * Float.BYTES);
@@ -63,7 +63,7 @@ class DiskUsageSystemTest {
                             .isBetween(1L, 256L << 10);
                 }
                 assertHasTenPoints(client, points);
-                assertThat(client.on(points).compact().bytesBefore()).isLessThan(1L << 20);
+                assertThat(client.collection(points).compact().bytesBefore()).isLessThan(1L << 20);
             }
         }
     }
@@ -77,19 +77,19 @@ class DiskUsageSystemTest {
             for (String name : new String[] {"first", "second"}) {
                 CollectionInfo points = client.createCollection(name, PLAIN).info();
                 insert(client, points, 12);
-                client.on(points).delete(10, 11);
+                client.collection(points).delete(10, 11);
             }
-            client.on("first").compact();
+            client.collection("first").compact();
             String[] checkpoints = directory.resolve("checkpoints/1").toFile().list();
 
-            client.on("second").compact();
+            client.collection("second").compact();
 
             assertThat(directory.resolve("checkpoints/1").toFile().list()).isEqualTo(checkpoints);
             assertThat(directory.resolve("collections/1").toFile().list()).containsExactlyInAnyOrder("1~14", "2~14");
         }
         try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
             assertHasTenPoints(
-                    grape.client(), grape.client().collection("second").info());
+                    grape.client(), grape.client().fixedCollection("second").info());
         }
     }
 
@@ -108,7 +108,9 @@ class DiskUsageSystemTest {
             insert(grape.client(), points, 16_000);
             assertThat(bytes(directory)).isGreaterThan(96L << 20);
 
-            grape.client().on(points).delete(LongStream.range(10, 16_000).toArray());
+            grape.client()
+                    .collection(points)
+                    .delete(LongStream.range(10, 16_000).toArray());
 
             Wait.until("the store to shrink", () -> bytes(directory.resolve("collections")) < 256 << 10);
             Wait.until("the journal to shrink to three segments", () -> bytes(directory) < 49 << 20);
@@ -165,11 +167,11 @@ class DiskUsageSystemTest {
     }
 
     private static void assertHasTenPoints(GrapeClient client, CollectionInfo points) {
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .query(QueryRequest.nearest(vector(7)).limit(20))
                         .hits())
                 .hasSize(10);
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .retrieve(RetrieveRequest.of(7).withVectors(VectorSelector.ALL))
                         .getFirst()
                         .vector())

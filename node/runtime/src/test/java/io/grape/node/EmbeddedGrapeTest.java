@@ -45,7 +45,7 @@ class EmbeddedGrapeTest {
     void documentedExampleRunsAndDataSurvivesRestart() throws IOException {
         assertThat(EmbeddedExample.run(directory)).isEqualTo(7);
         try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
-            assertThat(grape.client().collection("films").info().points()).isEqualTo(2);
+            assertThat(grape.client().fixedCollection("films").info().points()).isEqualTo(2);
         }
         String source =
                 Files.readString(Path.of("../..", "node/runtime/src/test/java/io/grape/node/EmbeddedExample.java"));
@@ -63,7 +63,7 @@ class EmbeddedGrapeTest {
         try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
             grape.client().createCollection("books-v1", CollectionSchema.empty());
             grape.client().updateAliases(AliasAction.create("books", "books-v1"));
-            CollectionClient books = grape.client().on("books");
+            CollectionClient books = grape.client().collection("books");
             Point book = Point.of(1).payload(Map.of("text", "x".repeat(3 << 20)));
             books.upsert(book);
             assertThat(books.retrieve(RetrieveRequest.of(1)))
@@ -101,7 +101,7 @@ class EmbeddedGrapeTest {
             var written = first.bulk().upsert(points, new PointBatch(1).add(1, new float[] {5}));
             for (EmbeddedGrape replica : replicas) {
                 assertThat(replica.client()
-                                .on(points)
+                                .collection(points)
                                 .withConsistency(Consistency.atLeast(written.position()))
                                 .query(QueryRequest.nearest(1).limit(1))
                                 .hits())
@@ -109,7 +109,8 @@ class EmbeddedGrapeTest {
             }
             try (GrapeClient remoteClient =
                     GrapeClient.connect(ClientConfig.of(members.get(2).endpoint()))) {
-                assertThat(remoteClient.collection("points").info().points()).isOne();
+                assertThat(remoteClient.fixedCollection("points").info().points())
+                        .isOne();
             }
         } finally {
             CloseHelper.closeAll(replicas);

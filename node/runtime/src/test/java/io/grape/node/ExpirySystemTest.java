@@ -53,7 +53,7 @@ class ExpirySystemTest {
                 for (int group : client.groupIds()) {
                     Wait.until("group " + group + " to converge", () -> distinctStateHashes(client, group) == 1);
                 }
-                assertThat(client.on("points").count().points()).isEqualTo(100);
+                assertThat(client.collection("points").count().points()).isEqualTo(100);
             }
         }
     }

@@ -74,14 +74,14 @@ class GraphSearchSystemTest {
         assertThat(Files.exists(storeDirectory().resolve("graph.manifest"))).isTrue();
 
         try (GrapeClient client = start()) {
-            CollectionInfo points = client.collection("points").info();
-            QueryResult first =
-                    client.on(points).query(QueryRequest.nearest(vector(7)).limit(K));
+            CollectionInfo points = client.fixedCollection("points").info();
+            QueryResult first = client.collection(points)
+                    .query(QueryRequest.nearest(vector(7)).limit(K));
             assertThat(first.exact()).isFalse();
             assertThat(first.plans().getFirst().plan().scanned()).isZero();
             assertHighRecall(client, points);
             client.bulk().upsert(points, new PointBatch(DIMENSION).add(POINTS, vector(POINTS)));
-            assertThat(client.on(points)
+            assertThat(client.collection(points)
                             .query(QueryRequest.nearest(vector(POINTS)).limit(1))
                             .hits())
                     .extracting(hit -> hit.id().number())
@@ -166,7 +166,7 @@ class GraphSearchSystemTest {
      */
     private static void awaitIndexed(GrapeClient client, CollectionInfo points) {
         Wait.until("the graph", () -> {
-            QueryResult result = client.on(points)
+            QueryResult result = client.collection(points)
                     .withConsistency(Consistency.LOCAL)
                     .query(QueryRequest.nearest(vector(POINTS - 1)).limit(1));
             return !result.exact() && result.plans().getFirst().plan().scanned() == 0;
@@ -177,10 +177,10 @@ class GraphSearchSystemTest {
         int matches = 0;
         for (int query = 0; query < 20; query++) {
             float[] vector = vector(-1 - query);
-            QueryResult exact = client.on(points)
+            QueryResult exact = client.collection(points)
                     .query(QueryRequest.nearest(vector).limit(K).exact(true));
             QueryResult approximate =
-                    client.on(points).query(QueryRequest.nearest(vector).limit(K));
+                    client.collection(points).query(QueryRequest.nearest(vector).limit(K));
             assertThat(exact.exact()).isTrue();
             assertThat(approximate.exact()).isFalse();
             assertThat(approximate.plans().getFirst().plan().ef()).isEqualTo(128);
@@ -193,14 +193,14 @@ class GraphSearchSystemTest {
 
     private static void assertOptions(GrapeClient client, CollectionInfo points) {
         float[] query = vector(-50);
-        List<Hit> nearest = client.on(points)
+        List<Hit> nearest = client.collection(points)
                 .withConsistency(Consistency.LOCAL)
                 .query(QueryRequest.nearest(query).limit(K).exact(true))
                 .hits();
         long[] denied =
                 nearest.stream().limit(3).mapToLong(hit -> hit.id().number()).toArray();
 
-        CollectionClient collection = client.on(points);
+        CollectionClient collection = client.collection(points);
         List<PointId> ids = nearest.stream().map(Hit::id).toList();
         QueryRequest others = QueryRequest.nearest(query)
                 .where(Filter.not(Filter.hasId(denied)))
@@ -228,7 +228,7 @@ class GraphSearchSystemTest {
         float limit = nearest.get(4).score();
         assertThat(PlainMessages.search(client, points, query, K, SearchOptions.EXACT.withScoreLimit(limit)))
                 .isEqualTo(nearest.subList(0, 5));
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(query).limit(1).ef(4096))
                         .plans()
@@ -241,15 +241,15 @@ class GraphSearchSystemTest {
     }
 
     private static void assertDefaultEfApplies(GrapeClient client, CollectionInfo points, float[] query) {
-        client.on(points).setDefaultEf(333);
-        assertThat(client.on(points)
+        client.collection(points).setDefaultEf(333);
+        assertThat(client.collection(points)
                         .query(QueryRequest.nearest(query).limit(1))
                         .plans()
                         .getFirst()
                         .plan()
                         .ef())
                 .isEqualTo(333);
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .queryBatch(Collections.nCopies(2, QueryRequest.nearest(query)))
                         .getFirst()
                         .plans()
@@ -257,19 +257,19 @@ class GraphSearchSystemTest {
                         .plan()
                         .ef())
                 .isEqualTo(333);
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .query(QueryRequest.nearest(query))
                         .plans()
                         .getFirst()
                         .plan()
                         .ef())
                 .isEqualTo(333);
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(query).limit(1).exact(true))
                         .exact())
                 .isTrue();
-        client.on(points).setDefaultEf(0);
+        client.collection(points).setDefaultEf(0);
     }
 
     private static void assertInvalidOptionsRejected(GrapeClient client, CollectionInfo points) {

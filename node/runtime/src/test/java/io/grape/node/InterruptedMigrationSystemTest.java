@@ -64,31 +64,31 @@ class InterruptedMigrationSystemTest {
                                     > 64);
                 }
                 // A plain delete marks even absent points as changed, so the source spills its changes to disk.
-                client.on(points).delete(ids[0]);
+                client.collection(points).delete(ids[0]);
                 PlainMessages.delete(client, points, firstShardIds(table, points, 1 << 20, 5_000), null);
                 nodes.start(3);
                 Wait.until(
                         "a snapshot",
                         () -> nodes.node(3).checkpointCounters(destination).installed() > 0);
                 assertThat(stagingStores(nodes, 3, destination)).isEmpty();
-                assertThat(client.on(points).count().points()).isEqualTo(POINTS - 1);
+                assertThat(client.collection(points).count().points()).isEqualTo(POINTS - 1);
                 Wait.until(
                         "spilled changes",
                         () -> !stagingStores(nodes, 3, table.groupOf(0)).isEmpty());
 
-                client.on(points).delete(ids[3]);
+                client.collection(points).delete(ids[3]);
                 List.of(1, 2, 3).forEach(nodes::stop);
                 nodes.setOperation(OperationSettings.embedded());
                 nodes.startAll();
                 Wait.until("the cutover", () -> client.shards().table().groupOf(0) == destination);
-                long index = client.on(points).delete(ids[1]).position().index();
+                long index = client.collection(points).delete(ids[1]).position().index();
                 for (int nodeId : List.of(1, 2, 3)) {
                     NodeClient node = client.node(nodeId);
                     Wait.until(
                             "the last write",
                             () -> node.statusAsync(destination).join().appliedIndex() >= index);
                     assertThat(node.statusAsync(destination).join().points()).isEqualTo(POINTS - 3);
-                    assertThat(client.on(points)
+                    assertThat(client.collection(points)
                                     .onNode(nodeId)
                                     .retrieve(RetrieveRequest.of(ids[2]).withVectors(VectorSelector.ALL))
                                     .getFirst()

@@ -158,9 +158,9 @@ class JoiningNodeSystemTest {
         StatusPages pages = running.get(0).statusPages();
         Wait.until("node 0 to be ready", () -> pages.get("/readyz", "").status() == 200);
         try (GrapeClient client = connect(0, 1, 2)) {
-            CollectionInfo points = client.collection("points").info();
+            CollectionInfo points = client.fixedCollection("points").info();
             running.remove(1).close();
-            assertThat(client.on(points).retrieve(RetrieveRequest.of(ids)))
+            assertThat(client.collection(points).retrieve(RetrieveRequest.of(ids)))
                     .as("with node 1 stopped, the quorum depends on node 0")
                     .hasSize(ids.length);
         }

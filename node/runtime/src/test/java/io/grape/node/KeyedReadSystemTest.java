@@ -371,7 +371,7 @@ class KeyedReadSystemTest {
     @Test
     void compactReadsOfAClientThatKnowsNoKeysAreRejected() {
         CollectionInfo keyed = all.info();
-        CollectionClient unaware = client.on(
+        CollectionClient unaware = client.collection(
                 new CollectionInfo(new CollectionDefinition(keyed.id(), keyed.name(), List.of(), SCHEMA, 0), 0, 0, 0));
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> unaware.query(DENSE));
         assertFailsWith(ErrorCode.BAD_REQUEST, () -> unaware.retrieve(RetrieveRequest.of(1)));

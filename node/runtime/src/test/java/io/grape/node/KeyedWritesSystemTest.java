@@ -91,7 +91,7 @@ class KeyedWritesSystemTest {
         }
         try (var _ = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
-            tenants = client.on("tenants");
+            tenants = client.collection("tenants");
             assertCounters(2, 1);
             tenants.deleteShardKey(first);
             assertThatThrownBy(() -> tenants.withShardKey(first).delete(1)).hasMessageContaining("not found");
@@ -106,7 +106,7 @@ class KeyedWritesSystemTest {
         // The client caches the name with the other sharding first.
         CollectionSchema schema = CollectionSchema.of(1, Metric.DOT);
         client.createCollection("tenants", schema);
-        tenants = client.on("tenants");
+        tenants = client.collection("tenants");
         assertThatThrownBy(() -> tenants.createShardKey(ABSENT)).hasMessageContaining("has no shard keys");
         client.dropCollection("tenants");
         client.createCollection("tenants", schema.sharding(Sharding.BY_KEY));

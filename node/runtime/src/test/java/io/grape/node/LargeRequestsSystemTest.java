@@ -99,7 +99,8 @@ class LargeRequestsSystemTest {
         LongStream.range(0, points).forEach(id -> batch.add(id, vector(id), payloads.apply(id)));
         assertThat(client.bulk().upsert(wide, batch).changed()).isEqualTo(points);
         long[] ids = LongStream.range(0, points).toArray();
-        List<Hit> stored = client.on(wide).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
+        List<Hit> stored =
+                client.collection(wide).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < points; id++) {
             assertThat(stored.get(id).vector()).isEqualTo(vector(id));
             assertThat(stored.get(id).payload()).isEqualTo(Payloads.parse(payloads.apply(id)));
@@ -108,7 +109,7 @@ class LargeRequestsSystemTest {
                 .limit(points)
                 .withPayload(PayloadSelector.ALL)
                 .withVectors(VectorSelector.ALL);
-        assertThat(client.on(wide).query(top).hits())
+        assertThat(client.collection(wide).query(top).hits())
                 .hasSize(points)
                 .allMatch(hit -> Arrays.equals(hit.vector(), vector(hit.id().low()))
                         && hit.payload().size() == 1);
@@ -148,7 +149,7 @@ class LargeRequestsSystemTest {
             nodes.start(3);
         }
         try (GrapeClient replica = nodes.connectTo(3)) {
-            assertThat(replica.on(large)
+            assertThat(replica.collection(large)
                             .withConsistency(Consistency.atLeast(position))
                             .retrieve(RetrieveRequest.of(2).withVectors(VectorSelector.ALL))
                             .getFirst()
@@ -176,7 +177,8 @@ class LargeRequestsSystemTest {
         IntStream.range(-63_000, 3000).forEach(i -> batch.add(Math.floorMod(i, 1000), new float[] {i}));
         client.bulk().upsert(line, batch);
         long[] ids = LongStream.range(0, 70_000).toArray();
-        List<Hit> points = client.on(line).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
+        List<Hit> points =
+                client.collection(line).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         assertThat(points.stream()
                         .mapToLong(point -> (long) point.vector()[0] - 2000)
                         .toArray())
@@ -185,7 +187,7 @@ class LargeRequestsSystemTest {
         List<QueryRequest> queries = IntStream.range(0, 70)
                 .mapToObj(i -> QueryRequest.nearest(2000 + i).limit(MessageLimits.MAX_K))
                 .toList();
-        List<QueryResult> results = client.on(line).queryBatch(queries);
+        List<QueryResult> results = client.collection(line).queryBatch(queries);
         for (int i = 0; i < queries.size(); i++) {
             assertThat(results.get(i).hits()).hasSize(1000);
             assertThat(results.get(i).hits().getFirst().id().number()).isEqualTo(i);

@@ -49,7 +49,7 @@ class ManyCheckpointsTest {
         });
         try (GrapeNode _ = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
-            assertThat(client.on(points).count().points()).isEqualTo(POINTS);
+            assertThat(client.collection(points).count().points()).isEqualTo(POINTS);
         }
     }
 

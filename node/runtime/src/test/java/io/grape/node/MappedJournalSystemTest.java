@@ -36,7 +36,8 @@ class MappedJournalSystemTest {
         for (String backEnd : List.of("write", "mapped", "write")) {
             try (EmbeddedGrape grape = start(directory, backEnd)) {
                 points(grape).upsert(Point.of(++written, new float[] {1}));
-                assertThat(grape.client().collection("points").info().points()).isEqualTo(written);
+                assertThat(grape.client().fixedCollection("points").info().points())
+                        .isEqualTo(written);
                 assertThat(grape.node()
                                 .replicas()
                                 .journalOf(1)
@@ -76,14 +77,15 @@ class MappedJournalSystemTest {
             }
             disk.freeSpace();
             try (EmbeddedGrape grape = start(disk.data(), "mapped")) {
-                assertThat(grape.client().collection("points").info().points()).isOne();
+                assertThat(grape.client().fixedCollection("points").info().points())
+                        .isOne();
             }
         }
     }
 
     private static CollectionClient points(EmbeddedGrape grape) {
         grape.client().createCollection("points", 1, Metric.DOT);
-        return grape.client().collection("points");
+        return grape.client().fixedCollection("points");
     }
 
     private static EmbeddedGrape start(Path data, String backEnd) throws IOException {

@@ -91,7 +91,7 @@ class MessageFamiliesTest {
         }
 
         Object observe(String name, Function<CollectionClient, ?> call) {
-            CollectionClient collection = client.on(name);
+            CollectionClient collection = client.collection(name);
             try {
                 return comparable(call.apply(collection), collection.info().id());
             } catch (CompletionException failure) {
@@ -139,7 +139,7 @@ class MessageFamiliesTest {
         }
 
         List<Change.Batch> changes(String name) {
-            int id = client.collection(name).info().id();
+            int id = client.fixedCollection(name).info().id();
             ChangeFeed feed = client.changes(new Position(1, 1));
             return Stream.generate(() -> feed.poll(Duration.ZERO))
                     .takeWhile(page -> !page.isEmpty())
@@ -314,10 +314,11 @@ class MessageFamiliesTest {
     void staleSchemaHasTheSameEffect() {
         administer(admin -> admin.createCollection("stale", 2, Metric.DOT));
         callEverything("stale");
-        administer(admin -> admin.on("stale").addVector("other", VectorSpec.dense(1, Metric.DOT)));
-        administer(admin -> admin.on("stale").upsert(Point.of(2, new float[2]).vector("other", 1)));
+        administer(admin -> admin.collection("stale").addVector("other", VectorSpec.dense(1, Metric.DOT)));
+        administer(admin ->
+                admin.collection("stale").upsert(Point.of(2, new float[2]).vector("other", 1)));
         callEverything("stale");
-        administer(admin -> admin.on("stale").dropVector(""));
+        administer(admin -> admin.collection("stale").dropVector(""));
         callEverything("stale");
         for (VectorSpec spec : List.of(
                 VectorSpec.dense(2, Metric.EUCLIDEAN),
@@ -353,8 +354,8 @@ class MessageFamiliesTest {
     }
 
     private static void redefine(VectorSpec spec) {
-        administer(admin -> admin.on("redefined").dropVector("v"));
-        administer(admin -> admin.on("redefined").addVector("v", spec));
+        administer(admin -> admin.collection("redefined").dropVector("v"));
+        administer(admin -> admin.collection("redefined").addVector("v", spec));
     }
 
     @Test
@@ -366,7 +367,7 @@ class MessageFamiliesTest {
             for (String target : targets) {
                 administer(admin -> admin.updateAliases(AliasAction.create("current", target)));
                 same("current", call);
-                assertThat(plain.client.on("current").info().name()).isEqualTo(target);
+                assertThat(plain.client.collection("current").info().name()).isEqualTo(target);
                 targets.forEach(MessageFamiliesTest::assertSamePoints);
             }
         }

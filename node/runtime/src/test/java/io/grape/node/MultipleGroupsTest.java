@@ -119,7 +119,7 @@ class MultipleGroupsTest {
                 GrapeClient client = connect()) {
             CollectionInfo info =
                     client.createCollection("points", 1, Metric.DOT).info();
-            CollectionClient points = client.on("points");
+            CollectionClient points = client.collection("points");
             List<Point> first = pointsOfGroup(client, info, 1, 61);
             Update second = Update.upsert(pointsOfGroup(client, info, 2, 1));
             points.setStrictMode(StrictMode.enabled(true).limit(Limit.WRITE_RATE_LIMIT, 60));
@@ -134,7 +134,7 @@ class MultipleGroupsTest {
                     .isEqualTo(2);
 
             // The view has cached the lower limit.
-            client.on(info).setStrictMode(StrictMode.enabled(true).limit(Limit.WRITE_RATE_LIMIT, 1000));
+            client.collection(info).setStrictMode(StrictMode.enabled(true).limit(Limit.WRITE_RATE_LIMIT, 1000));
             points.update(second, Update.upsert(first));
 
             List<Point> third = pointsOfGroup(client, info, 3, 2);
@@ -156,10 +156,10 @@ class MultipleGroupsTest {
     }
 
     private static void assertAllPoints(GrapeClient client, Consistency consistency) {
-        CollectionInfo points = client.collection("points").info();
+        CollectionInfo points = client.fixedCollection("points").info();
         assertThat(points.points()).isEqualTo(POINTS);
         long[] ids = LongStream.rangeClosed(0, POINTS).map(i -> POINTS - i).toArray();
-        List<Hit> result = client.on(points)
+        List<Hit> result = client.collection(points)
                 .withConsistency(consistency)
                 .retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
 
@@ -168,7 +168,7 @@ class MultipleGroupsTest {
             assertThat(result.get(i - 1).vector()).containsExactly(ids[i]);
             assertThat(result.get(i - 1).payload()).isEqualTo(TestPayloads.tree(ids[i]));
         }
-        QueryResult nearest = client.on(points)
+        QueryResult nearest = client.collection(points)
                 .withConsistency(consistency)
                 .query(QueryRequest.nearest(100.25f).limit(5));
         assertThat(nearest.hits()).extracting(hit -> hit.id().number()).containsExactly(100L, 101L, 99L, 102L, 98L);
@@ -198,9 +198,9 @@ class MultipleGroupsTest {
             ingestor.flush();
             assertThat(ingestor.acknowledged()).isEqualTo(POINTS);
         }
-        assertThat(client.collection("points").info().points()).isEqualTo(2 * POINTS);
+        assertThat(client.fixedCollection("points").info().points()).isEqualTo(2 * POINTS);
         long[] ids = LongStream.range(POINTS, 2 * POINTS).toArray();
-        assertThat(client.on(points).delete(ids).changed()).isEqualTo(POINTS);
+        assertThat(client.collection(points).delete(ids).changed()).isEqualTo(POINTS);
     }
 
     private static final class FailFastListener implements BatchIngestor.Listener {

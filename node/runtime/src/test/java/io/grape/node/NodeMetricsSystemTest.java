@@ -33,7 +33,7 @@ class NodeMetricsSystemTest {
             CollectionInfo points =
                     client.createCollection("points", 2, Metric.EUCLIDEAN).info();
             client.bulk().upsert(points, new PointBatch(2).add(1, new float[] {1, 2}, new byte[0]));
-            client.on(points).query(QueryRequest.nearest(1, 2).limit(1));
+            client.collection(points).query(QueryRequest.nearest(1, 2).limit(1));
             assertThat(get(node, "/metrics"))
                     .contains("grape_node_info{node=\"0\",version=")
                     .contains("grape_ready 1.0")

@@ -125,7 +125,7 @@ class OperationsDuringMigrationTest {
     void incrementsByIdAndByFilterAreAppliedExactlyOnce() throws InterruptedException {
         CollectionInfo info =
                 client.createCollection("counters", 1, Metric.EUCLIDEAN).info();
-        CollectionClient counters = client.on(info);
+        CollectionClient counters = client.collection(info);
         long[] ids = LongStream.range(0, POINTS).toArray();
         counters.upsert(LongStream.of(ids)
                 .mapToObj(id -> Point.of(id, new float[] {id}))
@@ -140,7 +140,7 @@ class OperationsDuringMigrationTest {
             rounds.incrementAndGet();
         });
 
-        assertThat(client.on(info).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
+        assertThat(client.collection(info).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
                 .extracting(point -> point.payload())
                 .containsOnly(Payloads.of(Map.of("a", rounds.get(), "b", rounds.get())));
         assertThat(counters.update(Update.delete(Selector.where(Filter.all()))).changed())
@@ -159,7 +159,7 @@ class OperationsDuringMigrationTest {
 
         runDuringMigrations(49, () -> {
             client.bulk().upsert(info, batch);
-            client.on(info).retrieve(RetrieveRequest.of(ids)).forEach(point -> stored.add(point.version()));
+            client.collection(info).retrieve(RetrieveRequest.of(ids)).forEach(point -> stored.add(point.version()));
         });
 
         assertThat(Stream.of(1, 2)
@@ -180,7 +180,7 @@ class OperationsDuringMigrationTest {
     @Test
     @Tag("slow")
     void countsAreExact() throws InterruptedException {
-        CollectionClient collection = client.on(points);
+        CollectionClient collection = client.collection(points);
         runDuringMigrations(1, () -> {
             assertThat(collection.count().points()).isEqualTo(POINTS);
             assertThat(collection.withConsistency(Consistency.LOCAL).count().points())
@@ -191,7 +191,7 @@ class OperationsDuringMigrationTest {
     @Test
     @Tag("slow")
     void scrollReturnsEveryPointOnce() throws InterruptedException {
-        CollectionClient collection = client.on(points);
+        CollectionClient collection = client.collection(points);
         runDuringMigrations(
                 2,
                 () -> assertThat(collection.scrollAll(ScrollRequest.all().limit(17)))
@@ -205,7 +205,9 @@ class OperationsDuringMigrationTest {
         QueryRequest all = QueryRequest.sample().limit(2 * allIds().size());
         runDuringMigrations(
                 2,
-                () -> assertThat(client.on(points).query(all.prefetch(all)).hits())
+                () -> assertThat(client.collection(points)
+                                .query(all.prefetch(all))
+                                .hits())
                         .extracting(hit -> hit.id().number())
                         .containsExactlyInAnyOrderElementsOf(allIds()));
     }
@@ -217,12 +219,12 @@ class OperationsDuringMigrationTest {
                 QueryRequest.nearest(0).limit(POINTS),
                 QueryRequest.nearest(POINTS).limit(POINTS));
         runDuringMigrations(3, () -> {
-            for (QueryResult result : client.on(points).queryBatch(queries)) {
+            for (QueryResult result : client.collection(points).queryBatch(queries)) {
                 assertThat(result.hits())
                         .extracting(hit -> hit.id().number())
                         .containsExactlyInAnyOrderElementsOf(allIds());
             }
-            assertThat(client.on(points)
+            assertThat(client.collection(points)
                             .withConsistency(Consistency.LOCAL)
                             .query(QueryRequest.nearest(0).limit(POINTS))
                             .hits())
@@ -237,7 +239,7 @@ class OperationsDuringMigrationTest {
         long[] ids = LongStream.range(0, POINTS).toArray();
         runDuringMigrations(
                 4,
-                () -> assertThat(client.on(points)
+                () -> assertThat(client.collection(points)
                                 .retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
                         .extracting(hit -> hit.id().number())
                         .containsExactlyElementsOf(allIds()));

@@ -51,6 +51,7 @@ class PayloadIndexSystemTest {
                 CollectionClient films = create(client);
                 assertThat(films.indexedPoints("year")).isEqualTo(99);
                 assertThat(films.indexedPoints("other")).isZero();
+                assertThat(films.indexedPointsAsync("year").join()).isEqualTo(99);
             }
             nodes.stop(3);
             nodes.start(3);
@@ -69,7 +70,7 @@ class PayloadIndexSystemTest {
         }
         try (GrapeNode node = single.launch();
                 GrapeClient client = single.connect()) {
-            client.on("films").createIndex("year", IndexType.INTEGER);
+            client.collection("films").createIndex("year", IndexType.INTEGER);
             Wait.until("a checkpoint", () -> node.checkpointCounters(1).completed() > 0);
         }
     }
@@ -180,8 +181,9 @@ class PayloadIndexSystemTest {
             Wait.until(
                     "the collection",
                     () -> !client.node(nodeId).listCollections().isEmpty());
-            CollectionClient films =
-                    client.on(client.node(nodeId).listCollections().getFirst()).withConsistency(Consistency.LOCAL);
+            CollectionClient films = client.collection(
+                            client.node(nodeId).listCollections().getFirst())
+                    .withConsistency(Consistency.LOCAL);
             Wait.until("an indexed answer from node " + nodeId, () -> {
                 QueryResult result = films.query(QUERY);
                 return result.explain().contains("year")

@@ -96,7 +96,7 @@ class PurgeSystemTest {
             nodes.stop(1);
             nodes.start(1);
             try (GrapeClient client = nodes.connect(TIMEOUT)) {
-                assertThat(client.on("tenants").count().points()).isEqualTo(2);
+                assertThat(client.collection("tenants").count().points()).isEqualTo(2);
             }
         }
         assertThat(holders()).isEmpty();

@@ -78,17 +78,18 @@ class QuarantineSystemTest {
 
             // Reads rotate among the replicas, so one is not certain to reach the damaged leader.
             for (int i = 0; i < 3; i++) {
-                assertIntact(client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+                assertIntact(client.collection(points)
+                        .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
             }
             // A client with one endpoint prefers that node for reads that need no leader.
             try (GrapeClient nearby = GrapeClient.connect(ClientConfig.builder()
                     .endpoint(nodes.node(damaged).config().endpoint())
                     .requestTimeout(TIMEOUT)
                     .build())) {
-                assertIntact(nearby.on(points)
+                assertIntact(nearby.collection(points)
                         .withConsistency(Consistency.atLeast(written.positions()))
                         .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
-                assertIntact(nearby.on(points)
+                assertIntact(nearby.collection(points)
                         .withConsistency(Consistency.LOCAL)
                         .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
             }
@@ -110,7 +111,7 @@ class QuarantineSystemTest {
             nodes.start(absent);
             awaitRepair(nodes, damaged);
             assertThat(status(client, damaged).term()).isGreaterThanOrEqualTo(term);
-            assertIntact(client.on(points)
+            assertIntact(client.collection(points)
                     .onNode(damaged)
                     .withConsistency(Consistency.atLeast(written.positions()))
                     .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
@@ -131,8 +132,9 @@ class QuarantineSystemTest {
             String file = corrupt(nodes.directoryOf(1));
 
             for (ThrowingCallable request : List.<ThrowingCallable>of(
-                    () -> client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)),
-                    () -> client.on(points)
+                    () -> client.collection(points)
+                            .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)),
+                    () -> client.collection(points)
                             .withConsistency(Consistency.LOCAL)
                             .query(QueryRequest.nearest(vector(1)).limit(1)))) {
                 assertThatThrownBy(request)
@@ -185,7 +187,8 @@ class QuarantineSystemTest {
             client.shards().move(1, 2);
 
             Wait.until("the migration", () -> status(client, intact).points() == 0);
-            assertIntact(client.on(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+            assertIntact(
+                    client.collection(points).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
             awaitRepair(nodes, damaged);
         }
     }
@@ -209,10 +212,12 @@ class QuarantineSystemTest {
                         .allMatch(group -> group.members().size() >= 4);
                 return isRepaired(nodes, 1) && isRepaired(nodes, 2);
             });
-            assertIntact(
-                    client.on(points).onNode(1).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
-            assertIntact(
-                    client.on(points).onNode(2).retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+            assertIntact(client.collection(points)
+                    .onNode(1)
+                    .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
+            assertIntact(client.collection(points)
+                    .onNode(2)
+                    .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)));
         }
     }
 
@@ -228,7 +233,7 @@ class QuarantineSystemTest {
                     "a checkpoint",
                     () -> nodes.node(2).checkpointCounters(GROUP).lastIndex() >= index);
             corrupt(nodes.directoryOf(2));
-            assertThatThrownBy(() -> client.on(points)
+            assertThatThrownBy(() -> client.collection(points)
                             .onNode(2)
                             .retrieve(RetrieveRequest.of(IDS).withVectors(VectorSelector.ALL)))
                     .hasMessageContaining("quarantined");

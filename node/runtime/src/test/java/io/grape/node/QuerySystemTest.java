@@ -161,7 +161,7 @@ class QuerySystemTest {
     /** Returns the result of a read, which must not depend on the number of groups, apart from the versions. */
     private static <T> T read(String collection, Function<CollectionClient, T> read) {
         List<T> results = NODES.stream()
-                .map(node -> read.apply(node.client().collection(collection)))
+                .map(node -> read.apply(node.client().fixedCollection(collection)))
                 .toList();
         List<String> texts = results.stream()
                 .map(result -> result.toString().replaceAll("version=\\d+", ""))
@@ -349,6 +349,26 @@ class QuerySystemTest {
     }
 
     @Test
+    void asynchronousBatchesGroupsAndMatricesEqualTheBlockingOnes() {
+        CollectionClient points = NODES.getLast().client().collection("small");
+        List<QueryRequest> batch = List.of(nearest(X).limit(1), nearest(Y).limit(3));
+        GroupsRequest groups = nearest(X).limit(3).groupBy("tags").groupSize(1);
+        MatrixRequest matrix = MatrixRequest.of(9, 1).using("line");
+
+        assertThat(points.queryBatchAsync(batch).join())
+                .extracting(QueryResult::hits)
+                .containsExactly(hits(batch.getFirst()), hits(batch.getLast()));
+        assertThat(points.queryGroupsAsync(groups).join()).hasSize(3).isEqualTo(points.queryGroups(groups));
+        assertThat(points.matrixAsync(matrix).join().pairs())
+                .hasSize(4)
+                .isEqualTo(points.matrix(matrix).pairs());
+        assertThatThrownBy(points.matrixAsync(matrix.using("absent"))::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        GrapeException.class, error -> assertThat(error.code()).isEqualTo(ErrorCode.UNKNOWN_VECTOR));
+    }
+
+    @Test
     void tiesDoNotDependOnTheNumberOfGroups() {
         QueryRequest dense = nearest(1, 2).exact(true).limit(25);
         QueryRequest text = QueryRequest.text("w1 w7").using("words").limit(25);
@@ -465,7 +485,11 @@ class QuerySystemTest {
     }
 
     private static List<Hit> allChunks(QueryRequest query) {
-        return NODES.getFirst().client().on("chunks").query(query.limit(CHUNKS)).hits();
+        return NODES.getFirst()
+                .client()
+                .collection("chunks")
+                .query(query.limit(CHUNKS))
+                .hits();
     }
 
     @Test
@@ -484,7 +508,7 @@ class QuerySystemTest {
         }
         assertThat(NODES.getLast()
                         .client()
-                        .on("chunks")
+                        .collection("chunks")
                         .queryGroups(QueryRequest.sample().groupBy("plain.few")))
                 .extracting(group -> group.hits().size())
                 .containsExactlyInAnyOrder(3, 1);
@@ -524,7 +548,7 @@ class QuerySystemTest {
 
     private static long rowsRead(EmbeddedGrape node, GroupsRequest request) {
         long before = rowsRead(node);
-        node.client().on("chunks").queryGroups(request);
+        node.client().collection("chunks").queryGroups(request);
         return rowsRead(node) - before;
     }
 
@@ -548,7 +572,7 @@ class QuerySystemTest {
     @Test
     void scrollAndSampleReturnEachMatchOnce() {
         GrapeClient client = NODES.getLast().client();
-        CollectionClient points = client.collection("tied");
+        CollectionClient points = client.fixedCollection("tied");
         for (Filter filter : List.of(Filter.all(), field("n").eq(1), field("n").gt(1))) {
             List<PointId> sampled =
                     points.query(QueryRequest.sample().where(filter).limit(999).offset(5)).hits().stream()

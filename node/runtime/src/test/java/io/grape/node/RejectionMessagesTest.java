@@ -110,7 +110,8 @@ class RejectionMessagesTest {
                         "omit"),
                 rejection(
                         ErrorCode.VALIDATION_FAILED,
-                        () -> client.on(films).scroll(ScrollRequest.all().limit(-3)),
+                        () -> client.collection(films)
+                                .scroll(ScrollRequest.all().limit(-3)),
                         "-3",
                         "from 1"),
                 rejection(
@@ -139,7 +140,11 @@ class RejectionMessagesTest {
                         "point 17",
                         "5000000",
                         "4194304"),
-                rejection(ErrorCode.UNKNOWN_COLLECTION, () -> client.on(dropped).delete(1), "id 1", "by name"));
+                rejection(
+                        ErrorCode.UNKNOWN_COLLECTION,
+                        () -> client.collection(dropped).delete(1),
+                        "id 1",
+                        "by name"));
     }
 
     static Stream<Arguments> administration() {
@@ -149,7 +154,11 @@ class RejectionMessagesTest {
                         () -> client.createCollection("a/b", 2, Metric.DOT),
                         "a/b",
                         "without < >"),
-                rejection(ErrorCode.VALIDATION_FAILED, () -> client.on(books).rename("x".repeat(256)), "is 256", "255"),
+                rejection(
+                        ErrorCode.VALIDATION_FAILED,
+                        () -> client.collection(books).rename("x".repeat(256)),
+                        "is 256",
+                        "255"),
                 rejection(
                         ErrorCode.VALIDATION_FAILED,
                         () -> client.createCollection("wide", 65_537, Metric.DOT),
@@ -162,7 +171,7 @@ class RejectionMessagesTest {
                         "dimension 3 and metric dot"),
                 rejection(
                         ErrorCode.COLLECTION_EXISTS,
-                        () -> client.on(books).rename("films"),
+                        () -> client.collection(books).rename("films"),
                         "'books' to 'films'",
                         "another name"),
                 rejection(

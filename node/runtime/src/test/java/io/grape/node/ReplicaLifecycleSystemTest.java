@@ -51,7 +51,7 @@ class ReplicaLifecycleSystemTest {
                 int from = members(client).getFirst();
                 client.admin().moveReplica(GROUP, from, 3 - from);
                 Wait.until("the deletion", () -> {
-                    assertThat(client.on(points)
+                    assertThat(client.collection(points)
                                     .query(QueryRequest.nearest(0).limit(POINTS))
                                     .hits())
                             .hasSize(POINTS);
@@ -107,7 +107,7 @@ class ReplicaLifecycleSystemTest {
             bytes[1_000] ^= 1;
             Files.write(segment, bytes);
             nodes.start(owner);
-            assertThat(client.collection("points").count().points()).isEqualTo(POINTS);
+            assertThat(client.fixedCollection("points").count().points()).isEqualTo(POINTS);
         }
     }
 
@@ -154,7 +154,7 @@ class ReplicaLifecycleSystemTest {
             nodes.stop(1);
             client.bulk().upsert(points, new PointBatch(1).add(POINTS, new float[] {0}));
             client.createCollection("more", 1, Metric.DOT);
-            assertThat(client.on(points).count().points()).isEqualTo(POINTS + 1);
+            assertThat(client.collection(points).count().points()).isEqualTo(POINTS + 1);
         }
     }
 

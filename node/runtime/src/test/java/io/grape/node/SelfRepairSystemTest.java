@@ -171,7 +171,7 @@ class SelfRepairSystemTest {
                         && hasThreeVoters(client.admin().placement()));
         Consistency current = Consistency.atLeast(write(1).positions());
         for (int id : NODES.keySet()) {
-            assertThat(client.on(points)
+            assertThat(client.collection(points)
                             .onNode(id)
                             .withConsistency(current)
                             .retrieve(RetrieveRequest.of(

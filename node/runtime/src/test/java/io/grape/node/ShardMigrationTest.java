@@ -63,7 +63,7 @@ class ShardMigrationTest {
         try (GrapeNode node = testNode.launchAndAwaitLeader();
                 GrapeClient client = testNode.connect()) {
             assertThat(node.leaderNodeId()).isZero();
-            assertAcknowledgedWrites(client, client.collection("points").info(), acknowledged);
+            assertAcknowledgedWrites(client, client.fixedCollection("points").info(), acknowledged);
             assertThat(client.shards().table().epoch()).isEqualTo(1 + SHARDS + 1);
         }
     }
@@ -95,7 +95,7 @@ class ShardMigrationTest {
 
     /** A search must return each point at most once. The client retries searches that overlap an ownership change. */
     private static void assertNoDuplicateHits(GrapeClient client, CollectionInfo points) {
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(200).limit(POINTS))
                         .hits())
@@ -105,12 +105,13 @@ class ShardMigrationTest {
 
     private static void assertAcknowledgedWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        List<Hit> result = client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
+        List<Hit> result =
+                client.collection(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL));
         for (int id = 0; id < POINTS; id++) {
             assertThat(result.get(id).id()).isEqualTo(PointId.of(id));
             assertThat(result.get(id).payload()).as("point %d", id).isEqualTo(TestPayloads.tree(acknowledged[id]));
         }
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .query(QueryRequest.nearest(200).limit(POINTS))
                         .hits())
                 .extracting(hit -> hit.id().number())

@@ -77,18 +77,19 @@ class SingleNodeTest {
         assertThat(written.changed()).isEqualTo(3);
 
         QueryResult beforeUpdate =
-                client.on(words).query(QueryRequest.nearest(0, 0).limit(2));
+                client.collection(words).query(QueryRequest.nearest(0, 0).limit(2));
         assertThat(beforeUpdate.hits()).extracting(hit -> hit.id().number()).containsExactly(1L, 3L);
         assertThat(beforeUpdate.hits().get(1).score()).isEqualTo(1.0f);
 
         client.bulk().upsert(words, new PointBatch(2).add(3, new float[] {30, 40}));
-        assertThat(client.on(words).delete(1, 99).changed()).isEqualTo(1);
+        assertThat(client.collection(words).delete(1, 99).changed()).isEqualTo(1);
         QueryResult afterUpdate =
-                client.on(words).query(QueryRequest.nearest(0, 0).limit(10));
+                client.collection(words).query(QueryRequest.nearest(0, 0).limit(10));
         assertThat(afterUpdate.hits()).extracting(hit -> hit.id().number()).containsExactly(2L, 3L);
         assertThat(afterUpdate.hits()).extracting(hit -> hit.score()).containsExactly(5.0f, 50.0f);
 
-        List<Hit> result = client.on(words).retrieve(RetrieveRequest.of(2, 1).withVectors(VectorSelector.ALL));
+        List<Hit> result =
+                client.collection(words).retrieve(RetrieveRequest.of(2, 1).withVectors(VectorSelector.ALL));
         assertThat(result.get(0).vector()).containsExactly(3, 4);
         assertThat(result.get(0).payload()).isEqualTo(TestPayloads.tree("five"));
         assertThat(result).hasSize(1);
@@ -112,7 +113,7 @@ class SingleNodeTest {
                 () -> client.bulk().upsert(first, new PointBatch(3).add(1, new float[3])),
                 ErrorCode.UNKNOWN_COLLECTION);
         assertRejected(
-                () -> client.on(first)
+                () -> client.collection(first)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(new float[3]).limit(1)),
                 ErrorCode.UNKNOWN_COLLECTION);
@@ -134,7 +135,7 @@ class SingleNodeTest {
                 () -> client.bulk().upsert(cosine, new PointBatch(2).add(1, new float[] {3e38f, 0})),
                 ErrorCode.NOT_FINITE);
         assertRejected(() -> client.bulk().upsert(dot, new PointBatch(2)), ErrorCode.EMPTY_BATCH);
-        assertThat(client.collection("bad-dot").info().points()).isZero();
+        assertThat(client.fixedCollection("bad-dot").info().points()).isZero();
         assertThat(client.bulk()
                         .upsert(dot, new PointBatch(2).add(1, new float[2]))
                         .changed())
@@ -152,7 +153,7 @@ class SingleNodeTest {
                 .upsert(collection, new PointBatch(1).add(7, vector).ifAbsent())
                 .position()
                 .index();
-        assertThat(client.on(collection).retrieve(RetrieveRequest.of(7)))
+        assertThat(client.collection(collection).retrieve(RetrieveRequest.of(7)))
                 .singleElement()
                 .satisfies(point -> assertThat(point.version()).isEqualTo(first));
         PointBatch conditionalBatch =
@@ -163,7 +164,7 @@ class SingleNodeTest {
                         client, collection, new long[] {8, 7}, new long[] {PointBatch.ANY_VERSION, first}))
                 .hasMessageContaining("the point at batch index 1 has version ")
                 .hasMessageContaining("the batch was not applied");
-        assertThat(client.collection("conditional").info().points()).isEqualTo(2);
+        assertThat(client.fixedCollection("conditional").info().points()).isEqualTo(2);
     }
 
     @Test
@@ -178,21 +179,21 @@ class SingleNodeTest {
                 () -> PlainMessages.search(client, cosine, query, 1_000_000, SearchOptions.DEFAULT),
                 ErrorCode.INVALID_K);
         assertRejected(
-                () -> client.on(cosine)
+                () -> client.collection(cosine)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(new float[3]).limit(1)),
                 ErrorCode.DIMENSION_MISMATCH);
         assertRejected(
-                () -> client.on(cosine)
+                () -> client.collection(cosine)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(Float.NaN, 0).limit(1)),
                 ErrorCode.NOT_FINITE);
         assertRejected(
-                () -> client.on(cosine)
+                () -> client.collection(cosine)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(3e38f, 0).limit(1)),
                 ErrorCode.NOT_FINITE);
-        assertThat(client.on(cosine)
+        assertThat(client.collection(cosine)
                         .withConsistency(Consistency.LOCAL)
                         .query(QueryRequest.nearest(query).limit(1))
                         .hits())
@@ -216,7 +217,7 @@ class SingleNodeTest {
         CollectionInfo dot = client.createCollection("positions", 2, Metric.DOT).info();
         for (int i = 1; i <= 50; i++) {
             WriteResult written = client.bulk().upsert(dot, new PointBatch(2).add(i, new float[] {i, i}));
-            QueryResult found = client.on(dot)
+            QueryResult found = client.collection(dot)
                     .withConsistency(Consistency.atLeast(written.position()))
                     .query(QueryRequest.nearest(1, 1).limit(1));
             assertThat(found.hits().getFirst().id().number()).isEqualTo(i);
@@ -272,10 +273,10 @@ class SingleNodeTest {
         node.awaitShutdown();
 
         start();
-        CollectionInfo recovered = client.collection("kept").info();
+        CollectionInfo recovered = client.fixedCollection("kept").info();
         assertThat(recovered.points()).isEqualTo(100);
         List<Hit> result =
-                client.on(recovered).retrieve(RetrieveRequest.of(0, 99).withVectors(VectorSelector.ALL));
+                client.collection(recovered).retrieve(RetrieveRequest.of(0, 99).withVectors(VectorSelector.ALL));
         assertThat(result.get(0).vector()).containsExactly(200, 1);
         assertThat(result.get(1).payload()).isEqualTo(TestPayloads.tree("p299"));
         NodeStatus after = client.status();

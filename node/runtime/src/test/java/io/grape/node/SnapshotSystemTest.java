@@ -90,7 +90,7 @@ class SnapshotSystemTest {
         try (GrapeClient client = nodes.connect(TIMEOUT)) {
             CollectionInfo collection = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
                     .info();
-            CollectionClient points = client.on(collection);
+            CollectionClient points = client.collection(collection);
             points.createIndex("year", IndexType.INTEGER);
             nodes.stop(3);
             // The indexes must exist before the first checkpoint, at which the leader may already copy them.
@@ -116,7 +116,7 @@ class SnapshotSystemTest {
             Wait.until(
                     "the last point",
                     () -> !client.node(3).listCollections().isEmpty() && hasPoint(client, collection, 3, 1_299));
-            QueryResult result = client.on(collection)
+            QueryResult result = client.collection(collection)
                     .onNode(3)
                     .query(QueryRequest.nearest(new float[DIMENSION]).limit(3));
             assertThat(result.exact()).isFalse();
@@ -146,7 +146,7 @@ class SnapshotSystemTest {
     }
 
     private static boolean hasPoint(GrapeClient client, CollectionInfo collection, int nodeId, int id) {
-        List<Hit> result = client.on(collection)
+        List<Hit> result = client.collection(collection)
                 .onNode(nodeId)
                 .retrieve(RetrieveRequest.of(id).withVectors(VectorSelector.ALL));
         return !result.isEmpty() && result.getFirst().vector()[0] == id;

@@ -57,7 +57,7 @@ class ThreadingSystemTest {
                 .toList()
                 .forEach(CompletableFuture::join);
         written += POINTS_PER_ROUND;
-        assertThat(client.on(points)
+        assertThat(client.collection(points)
                         .query(QueryRequest.nearest(-1).limit(written))
                         .hits())
                 .extracting(hit -> hit.id().number())
@@ -139,7 +139,7 @@ class ThreadingSystemTest {
                     long before = allocatedBytes(threadIds);
                     for (int id = 0; id < 4; id++) {
                         client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}));
-                        client.on(points).query(QueryRequest.nearest(id).limit(1));
+                        client.collection(points).query(QueryRequest.nearest(id).limit(1));
                     }
                     return allocatedBytes(threadIds) == before;
                 });
@@ -174,7 +174,8 @@ class ThreadingSystemTest {
                 client.shards().move(0, destination);
                 writeAndVerify(client);
                 Wait.until("the migration", () -> {
-                    client.collection("points").query(QueryRequest.nearest(0).limit(1));
+                    client.fixedCollection("points")
+                            .query(QueryRequest.nearest(0).limit(1));
                     return client.shards().table().groupOf(0) == destination;
                 });
 

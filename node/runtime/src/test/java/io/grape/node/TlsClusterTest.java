@@ -118,11 +118,11 @@ class TlsClusterTest {
                         .isOne();
             }
             try (GrapeNode impostor = launch(2, new TlsFiles(tls.ca(), other.certificate(), other.key()))) {
-                CollectionInfo points = client.collection("points").info();
+                CollectionInfo points = client.fixedCollection("points").info();
                 for (int id = 2; id < 20; id++) {
                     client.bulk().upsert(points, new PointBatch(1).add(id, new float[] {id}));
                 }
-                assertThat(client.collection("points").info().points()).isEqualTo(19);
+                assertThat(client.fixedCollection("points").info().points()).isEqualTo(19);
                 assertThat(first.leaderNodeId())
                         .isEqualTo(second.leaderNodeId())
                         .isIn(0, 1);
@@ -138,9 +138,11 @@ class TlsClusterTest {
                 // Writes now need the restarted node.
                 CloseHelper.close(first);
                 for (int id = 20; id < 30; id++) {
-                    local.bulk().upsert(local.collection("points").info(), new PointBatch(1).add(id, new float[] {id}));
+                    local.bulk()
+                            .upsert(local.fixedCollection("points").info(), new PointBatch(1).add(id, new float[] {id
+                                    }));
                 }
-                assertThat(client.collection("points").info().points()).isEqualTo(29);
+                assertThat(client.fixedCollection("points").info().points()).isEqualTo(29);
                 assertThatThrownBy(() -> GrapeClient.connect(
                                 ClientConfig.of(third.config().endpoint())))
                         .hasMessageContaining("requires TLS");

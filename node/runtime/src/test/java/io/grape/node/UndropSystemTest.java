@@ -43,7 +43,7 @@ class UndropSystemTest {
         try (EmbeddedGrape grape = start(Map.of())) {
             GrapeClient client = grape.client();
             CollectionClient old = filled(client, "films");
-            CollectionClient byName = client.on("films");
+            CollectionClient byName = client.collection("films");
             for (int i = 0; i < 2; i++) {
                 client.dropCollection("films");
                 client.createCollection("films", 1, Metric.DOT);
@@ -148,7 +148,7 @@ class UndropSystemTest {
                 client.dropCollection(name);
             }
             loadDocuments(client, "live", 16);
-            assertThat(client.on("live").count().points()).isEqualTo(16_000);
+            assertThat(client.collection("live").count().points()).isEqualTo(16_000);
         }
     }
 

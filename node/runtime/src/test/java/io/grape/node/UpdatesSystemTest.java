@@ -116,7 +116,7 @@ class UpdatesSystemTest {
     @Test
     void writeThatFitsALogEntryIsOneEntry() {
         CollectionInfo info = client.createCollection("whole", 128, Metric.DOT).info();
-        CollectionClient whole = client.on(info);
+        CollectionClient whole = client.collection(info);
         for (int count : new int[] {1_000, 3_000}) {
             long[] ids = LongStream.range(0, count).toArray();
             whole.upsert(LongStream.of(ids)
@@ -223,7 +223,7 @@ class UpdatesSystemTest {
     void morePointsThanAMessageListsAreWrittenAndReadAtomically() {
         CollectionInfo info =
                 client.createCollection("long-batch", 1, Metric.EUCLIDEAN).info();
-        CollectionClient points = client.on(info);
+        CollectionClient points = client.collection(info);
         long[] ids = LongStream.range(0, 66_000).toArray();
         int last = ids.length - 1;
         PointBatch batch = new PointBatch(1);
@@ -273,7 +273,7 @@ class UpdatesSystemTest {
     @Test
     void invalidInputIsExplainedAndChangesNothing() {
         CollectionInfo info = client.createCollection("invalid", 1, Metric.DOT).info();
-        CollectionClient points = client.on(info);
+        CollectionClient points = client.collection(info);
         Point ownPart = Point.of(1).payload(Map.of("text", "x".repeat(MessageLimits.PART_BYTES)));
 
         assertThatThrownBy(() -> points.upsert(ownPart, Point.of(2, new float[2])))
@@ -282,14 +282,14 @@ class UpdatesSystemTest {
                 .hasMessageContaining("point 2 does not exist");
         assertThatThrownBy(() -> client.bulk().upsert(info, new PointBatch(1).add(3, new float[1], new byte[] {'x'})))
                 .hasMessageContaining("point 3: payload is not a JSON object");
-        assertThat(client.collection("invalid").info().points()).isZero();
+        assertThat(client.fixedCollection("invalid").info().points()).isZero();
     }
 
     @Test
     @Tag("slow")
     void incrementsAreAppliedExactlyOnceAcrossLeaderChanges() {
         CollectionInfo info = client.createCollection("counters", 1, Metric.DOT).info();
-        CollectionClient counters = client.on(info);
+        CollectionClient counters = client.collection(info);
         counters.upsert(LongStream.range(0, 20)
                 .mapToObj(id -> Point.of(id, new float[] {id}))
                 .toList());
@@ -310,7 +310,7 @@ class UpdatesSystemTest {
         }
 
         restart.join();
-        assertThat(client.on(info).retrieve(RetrieveRequest.of(0, 19).withVectors(VectorSelector.ALL)))
+        assertThat(client.collection(info).retrieve(RetrieveRequest.of(0, 19).withVectors(VectorSelector.ALL)))
                 .extracting(point -> point.payload().get("n").intValue())
                 .containsOnly(sent);
     }

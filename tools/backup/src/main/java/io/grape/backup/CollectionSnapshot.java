@@ -57,7 +57,10 @@ public final class CollectionSnapshot {
                     });
         }
         // The definition is read last, so that it describes every column that still exists.
-        copy(client.bulk().rows(collection), () -> Retries.DEFAULT.get(client.on(collection)::describe), destination);
+        copy(
+                client.bulk().rows(collection),
+                () -> Retries.DEFAULT.get(client.collection(collection)::describe),
+                destination);
         return false;
     }
 

@@ -116,7 +116,7 @@ final class Restorer {
         PayloadPath field = entry.definition().schema().expiryField();
         if (field != null) {
             warnOfExpiry(entry, staged, field);
-            retries.run(() -> client.on(staged).setExpiry(field.toString()));
+            retries.run(() -> client.collection(staged).setExpiry(field.toString()));
         }
     }
 
@@ -124,7 +124,7 @@ final class Restorer {
         String amount;
         try {
             Filter isExpired = new Filter.DatetimeRange(field, new Bounds<>(null, null, null, Instant.now()));
-            long expired = client.on(staged).count(isExpired).points();
+            long expired = client.collection(staged).count(isExpired).points();
             if (expired == 0) {
                 return;
             }
@@ -201,7 +201,8 @@ final class Restorer {
 
     private void checkCount(Manifest.Entry entry, CollectionInfo staged) {
         String name = entry.definition().name();
-        long points = retries.get(() -> client.on(staged).count(Filter.all())).points();
+        long points =
+                retries.get(() -> client.collection(staged).count(Filter.all())).points();
         if (points != entry.points()) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,

@@ -44,8 +44,8 @@ record UnchangedCopy(GrapeClient client, Retries retries) {
             return List.of();
         }
         // A count is linearizable and reaches every group that owns a shard, whichever collection it names.
-        Supplier<List<Position>> positions =
-                () -> client.on(collections.getFirst()).count(Filter.all()).positions();
+        Supplier<List<Position>> positions = () ->
+                client.collection(collections.getFirst()).count(Filter.all()).positions();
         List<Position> before = retries.get(positions);
         Map<Integer, List<Manifest.Range>> copied = new HashMap<>();
         try {

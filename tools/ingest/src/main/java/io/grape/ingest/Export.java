@@ -100,11 +100,11 @@ public final class Export {
      * @throws GrapeException if a request fails
      */
     public long run(GrapeClient client, String collection) throws IOException {
-        CollectionInfo info = client.collection(collection).info();
+        CollectionInfo info = client.fixedCollection(collection).info();
         int groups = client.shards().table().groups().size();
         CollectionClient source = shardKeys.isEmpty()
-                ? client.on(info)
-                : client.on(info).withShardKeys(new ShardKeySelector.Keys(shardKeys));
+                ? client.collection(info)
+                : client.collection(info).withShardKeys(new ShardKeySelector.Keys(shardKeys));
         long total = source.count(filter).points();
         boolean hasKeys = info.schema().sharding() == Sharding.BY_KEY;
         List<ShardKey> emptyKeys = hasKeys && filter.isAll() ? emptyKeys(source) : List.of();

@@ -149,7 +149,7 @@ final class FileIngest {
     }
 
     private void acknowledge(IngestCheckpoint checkpoint) {
-        client.acknowledgeThrough(checkpoint.sequenceOf(checkpoint.batches(), 0) - 1);
+        writes.acknowledgeThrough(checkpoint.sequenceOf(checkpoint.batches(), 0) - 1);
     }
 
     private @Nullable SearchProbe openProbe() {

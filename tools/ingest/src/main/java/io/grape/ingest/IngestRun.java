@@ -109,7 +109,7 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
             return;
         }
         try (GrapeClient client = GrapeClient.connect(config)) {
-            new DeferredSettings(deferred).enable(client.on(collection), MARKER);
+            new DeferredSettings(deferred).enable(client.collection(collection), MARKER);
         } catch (GrapeException failure) {
             progress.onNote("The rows are imported, but enabling these settings failed: " + deferred
                     + ". Repeat the import with the admin role and without --resume");
@@ -229,11 +229,11 @@ record IngestRun(ClientConfig config, Request request, IngestSettings settings) 
             CollectionInfo collection = request.create() && !exists
                     ? client.createCollection(request.collection(), initialSchema())
                             .info()
-                    : client.collection(request.collection()).info();
+                    : client.fixedCollection(request.collection()).info();
             inputs.vectors().forEach(field -> requireVector(field, collection));
             requireSharding(collection);
-            Map<UUID, Long> firstIds = new RowNumbering(client.on(collection), inputs).firstIds(saved);
-            client.on(collection).createShardKeys(inputs.emptyKeys());
+            Map<UUID, Long> firstIds = new RowNumbering(client.collection(collection), inputs).firstIds(saved);
+            client.collection(collection).createShardKeys(inputs.emptyKeys());
             if (!firstIds.isEmpty()) {
                 progress.onNote("Rows are numbered from " + Collections.min(firstIds.values()));
             }

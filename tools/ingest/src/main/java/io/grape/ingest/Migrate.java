@@ -92,7 +92,7 @@ public final class Migrate {
         String identity = Ids.hash(source.description().identity()).toString();
         try (GrapeClient client = GrapeClient.connect(anonymous)) {
             CollectionInfo info = client.findCollection(name).orElseGet(() -> create(client, name, identity));
-            CollectionClient collection = client.on(info);
+            CollectionClient collection = client.collection(info);
             if (!(info.schema().metadata().get(MARKER) instanceof ObjectNode marker)) {
                 listener.onNote("Collection '" + name + "' already exists, so it is only compared");
                 return new CopyCheck(source, collection).run(null, listener);

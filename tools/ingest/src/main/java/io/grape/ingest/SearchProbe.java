@@ -55,7 +55,8 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
             RateLimiter rateLimiter,
             LongSupplier committedPoints) {
         this.client = client.callbacks(TIMEOUT);
-        this.queries = client.on(collection).withConsistency(Consistency.LOCAL).withTimeout(TIMEOUT);
+        this.queries =
+                client.collection(collection).withConsistency(Consistency.LOCAL).withTimeout(TIMEOUT);
         this.collection = collection;
         this.budget = budget;
         this.rateLimiter = rateLimiter;

@@ -104,7 +104,7 @@ class ContainerScenario {
             command.addAll(JavaCommand.of(ContainerScenario.class.getName(), FaultyCluster.FAST_START_JVM_OPTIONS));
             command.addAll(List.of("client", directory.toString()));
             Subprocess.run(command.toArray(String[]::new));
-            assertThat(node.client().collection("points").info().points()).isEqualTo(2000);
+            assertThat(node.client().fixedCollection("points").info().points()).isEqualTo(2000);
         }
     }
 
@@ -169,8 +169,8 @@ class ContainerScenario {
         List<Point> batch = LongStream.of(ids)
                 .mapToObj(id -> Point.of(id, new float[points.dimension()]))
                 .toList();
-        assertThat(client.on(points).upsert(batch).changed()).isEqualTo(count);
-        assertThat(client.on(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
+        assertThat(client.collection(points).upsert(batch).changed()).isEqualTo(count);
+        assertThat(client.collection(points).retrieve(RetrieveRequest.of(ids).withVectors(VectorSelector.ALL)))
                 .hasSize(count);
     }
 }

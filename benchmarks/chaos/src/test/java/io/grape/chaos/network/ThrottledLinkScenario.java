@@ -81,7 +81,7 @@ class ThrottledLinkScenario {
         float[] vector = new float[DIMENSION];
         Arrays.fill(vector, 1);
         for (int first = 0; first < POINTS; first += BATCH_SIZE) {
-            client.on(collection)
+            client.collection(collection)
                     .upsert(IntStream.range(first, first + BATCH_SIZE)
                             .mapToObj(id -> Point.of(id, vector))
                             .toList());

@@ -21,7 +21,7 @@ public final class RequestValidator {
             throw new GrapeException(
                     ErrorCode.UNKNOWN_VECTOR,
                     "collection '" + collection.name()
-                            + "' has no dense default vector; use client.on(collection) and name a vector");
+                            + "' has no dense default vector; use client.collection(collection) and name a vector");
         }
         if (dimension != collection.dimension()) {
             throw new GrapeException(

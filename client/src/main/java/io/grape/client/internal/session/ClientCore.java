@@ -86,7 +86,7 @@ public final class ClientCore implements AutoCloseable {
                 agent);
     }
 
-    /** See {@link io.grape.client.GrapeClient#failWithoutQuorum}. */
+    /** See {@link io.grape.client.ClientConfig.Builder#failWithoutQuorum}. */
     public void failWithoutQuorum(IntFunction<@Nullable String> reasonByGroup) {
         requests.missingQuorum(reasonByGroup);
     }

@@ -520,7 +520,7 @@ final class RequestTracker implements SessionPool.Listener {
         }
     }
 
-    /** See {@link io.grape.client.GrapeClient#failWithoutQuorum}. Thread-safe. */
+    /** See {@link io.grape.client.ClientConfig.Builder#failWithoutQuorum}. Thread-safe. */
     void missingQuorum(IntFunction<@Nullable String> reasonByGroup) {
         missingQuorum = reasonByGroup;
     }

@@ -177,19 +177,19 @@ public final class Demo {
         for (String word : SAMPLE_WORDS) {
             words.id(word).ifPresent(id -> printNeighbours(client, collection, words, id));
         }
-        printFilteredSearch(client.on(collection), words);
+        printFilteredSearch(client.collection(collection), words);
         NeighbourCheck check = new NeighbourCheck(words);
         SplittableRandom random = new SplittableRandom(CHECK_SEED);
         int approximateMatches = 0;
         for (int i = 0; i < CHECKED_SEARCHES; i++) {
             int id = random.nextInt(words.count());
-            List<Hit> nearest = client.on(collection)
+            List<Hit> nearest = client.collection(collection)
                     .query(QueryRequest.nearest(words.vector(id)).limit(K).exact(true))
                     .hits();
             check.compare(id, K, nearest);
             approximateMatches += NeighbourCheck.overlap(
                     nearest,
-                    client.on(collection)
+                    client.collection(collection)
                             .query(QueryRequest.nearest(words.vector(id)).limit(K))
                             .hits());
         }
@@ -223,7 +223,7 @@ public final class Demo {
     }
 
     private void printNeighbours(GrapeClient client, CollectionInfo collection, WordVectors words, int id) {
-        List<Hit> hits = client.on(collection)
+        List<Hit> hits = client.collection(collection)
                 .query(QueryRequest.nearest(words.vector(id)).limit(6).exact(true))
                 .hits();
         out.line(
@@ -243,7 +243,7 @@ public final class Demo {
             LocalCluster cluster, GrapeClient client, WordVectors words, CollectionInfo collection, BitSet ids) {
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             WriteVerifier.Result result =
-                    new WriteVerifier(words).check(client.on(collection).onNode(nodeId), ids);
+                    new WriteVerifier(words).check(client.collection(collection).onNode(nodeId), ids);
             if (result.isComplete()) {
                 out.line(
                         "node %d, '%s': all %,d points present with matching vectors and payloads",

@@ -31,7 +31,7 @@ final class SearchTimer {
         for (int i = -WARMUP_SEARCHES; i < searches; i++) {
             float[] query = words.vector(random.nextInt(words.count()));
             long startNs = System.nanoTime();
-            client.on(collection)
+            client.collection(collection)
                     .withConsistency(consistency)
                     .query(QueryRequest.nearest(query).limit(k));
             long elapsedNs = System.nanoTime() - startNs;

@@ -333,7 +333,8 @@ class InPlaceMigrationTest extends MigrationDriverTest {
     void keyMovesWithItsRecordAndTheIdsOfItsPoints() {
         fill(directory, List.of(SHARD), 0, 256L << 20);
         int id = 2 | ShardHash.BY_KEY_FLAG;
-        CollectionSchema schema = machines.get(1).catalog().byIdIncludingDropped(1).schema().sharding(Sharding.BY_KEY);
+        CollectionSchema schema =
+                machines.get(1).catalog().byIdIncludingDropped(1).schema().sharding(Sharding.BY_KEY);
         var catalog = new CatalogEntry(8, 3, List.of(new CollectionDefinition(id, "keyed", List.of(), schema, 8)));
         machines.subList(1, 3).forEach(machine -> machine.setCatalog(catalog));
         StoredIds ids = LongStream.range(0, 10_000)
@@ -341,7 +342,8 @@ class InPlaceMigrationTest extends MigrationDriverTest {
                 .filter(key -> shards(1).shardOf(id, key.keyRecord().high(), 0) == SHARD)
                 .findFirst()
                 .orElseThrow();
-        CollectionStore source = groups.get(1).data().catalog().byIdIncludingDropped(id).store();
+        CollectionStore source =
+                groups.get(1).data().catalog().byIdIncludingDropped(id).store();
         source.put(new Row()
                 .reset(ids.keyRecord().high(), 0, 1)
                 .putOpaque(Column.SHARD_KEY, ids.key().toBytes()));
@@ -356,14 +358,21 @@ class InPlaceMigrationTest extends MigrationDriverTest {
         moveTo(2);
         runUntil(() -> migration().isFinished());
 
-        assertThat(groups.get(2).data().catalog().byIdIncludingDropped(id).store().stateHash()).isEqualTo(hash);
+        assertThat(groups.get(2)
+                        .data()
+                        .catalog()
+                        .byIdIncludingDropped(id)
+                        .store()
+                        .stateHash())
+                .isEqualTo(hash);
         assertThat(source.size()).isZero();
     }
 
     @Test
     void columnDroppedAfterTheSealDoesNotAbortTheMigration() {
         start(100);
-        CollectionSchema schema = machines.get(1).catalog().byIdIncludingDropped(1).schema();
+        CollectionSchema schema =
+                machines.get(1).catalog().byIdIncludingDropped(1).schema();
         setSchema(8, schema.withVector("dropped", VectorSpec.multi(2, io.grape.model.schema.Metric.DOT)));
         runUntilSealIsProposed();
         // Only the final round can copy this change.

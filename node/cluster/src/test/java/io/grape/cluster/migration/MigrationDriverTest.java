@@ -326,7 +326,11 @@ abstract class MigrationDriverTest {
     }
 
     CollectionStore store(int groupId) {
-        return machines.get(groupId).stores().collections().byIdIncludingDropped(1).store();
+        return machines.get(groupId)
+                .stores()
+                .collections()
+                .byIdIncludingDropped(1)
+                .store();
     }
 
     @Test
@@ -356,7 +360,13 @@ abstract class MigrationDriverTest {
         proposeToSource(GroupMigrationAction.SEAL);
         commit();
         // Any read from a closed store throws.
-        machines.get(1).stores().collections().allIncludingDropped().getFirst().store().close();
+        machines.get(1)
+                .stores()
+                .collections()
+                .allIncludingDropped()
+                .getFirst()
+                .store()
+                .close();
 
         proposeToSource(GroupMigrationAction.SEAL);
 
@@ -393,8 +403,12 @@ abstract class MigrationDriverTest {
             int length = catalog.encode(buffer);
             machines.get(groupId).apply(++appliedIndexes[groupId], EntryType.COMMAND.value(), buffer, 0, length);
         }
-        CollectionStore sourceStore =
-                machines.get(1).stores().collections().allIncludingDropped().getFirst().store();
+        CollectionStore sourceStore = machines.get(1)
+                .stores()
+                .collections()
+                .allIncludingDropped()
+                .getFirst()
+                .store();
         Column column = sourceStore.writerView().columns().getFirst();
         LongStream.iterate(0, id -> id + 1)
                 .filter(id -> shards.contains(router.table().shardOf(1, 0, id)))

@@ -95,7 +95,7 @@ public final class ClusterDescription {
     public ObjectNode of(String name) {
         Names.checkCollection(name);
         ShardTable table = view.table();
-        List<Part> parts = parts(client.on(name), table);
+        List<Part> parts = parts(client.collection(name), table);
         Health health = view.health();
         ObjectNode tree = Trees.object().put("peer_id", nodeId).put("shard_count", parts.size());
         ArrayNode local = tree.putArray("local_shards");

@@ -51,7 +51,9 @@ public final class Operations {
      */
     public CollectionClient collection(String name, @Nullable Duration timeout) {
         Names.checkCollection(name);
-        return timeout == null ? client.on(name) : client.on(name).withTimeout(timeout);
+        return timeout == null
+                ? client.collection(name)
+                : client.collection(name).withTimeout(timeout);
     }
 
     /** Returns this node's snapshots of a collection. The request must have been authorized for the admin role. */

@@ -55,7 +55,6 @@ final class SharedClient implements AutoCloseable {
             CloseHelper.close(client);
             views.clear();
             client = connect(key);
-            client.failWithoutQuorum(this::missingQuorum);
         }
         if (views.size() >= MAX_VIEWS) {
             views.clear();
@@ -78,6 +77,7 @@ final class SharedClient implements AutoCloseable {
                 .requestTimeout(REQUEST_TIMEOUT)
                 .maxInFlight(MAX_IN_FLIGHT)
                 .unorderedWrites(true)
+                .failWithoutQuorum(this::missingQuorum)
                 .build();
         try {
             return key.length == 0 ? GrapeClient.connect(config) : GrapeClient.connectShared(config);

@@ -85,14 +85,14 @@ public final class SnapshotOperations {
     public List<SnapshotInfo> list() {
         List<SnapshotInfo> snapshots = run(directory -> directory.list(collection));
         if (snapshots.isEmpty()) {
-            client.collection(collection);
+            client.fixedCollection(collection);
         }
         return snapshots;
     }
 
     /** Starts creating a snapshot; see {@link SnapshotJobs#await}. */
     public Future<SnapshotInfo> create() {
-        CollectionInfo source = client.collection(collection).info();
+        CollectionInfo source = client.fixedCollection(collection).info();
         return submit("CREATE_SNAPSHOT", directory -> {
             Path temporary = directory.createTemporary();
             try {

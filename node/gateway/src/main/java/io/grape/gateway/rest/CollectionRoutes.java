@@ -52,8 +52,8 @@ final class CollectionRoutes {
                         "GET",
                         COLLECTION + "/aliases",
                         Role.READ,
-                        call -> aliases(
-                                List.of(call.client().collection(call.name()).info()))),
+                        call -> aliases(List.of(
+                                call.client().fixedCollection(call.name()).info()))),
                 route("GET", COLLECTION + "/shards", Role.READ, call -> ShardKeyOperations.list(call.collection())),
                 route("PUT", COLLECTION + "/shards", Role.WRITE, CollectionRoutes::createShardKey),
                 route("POST", COLLECTION + "/shards/delete", Role.WRITE, CollectionRoutes::deleteShardKey),

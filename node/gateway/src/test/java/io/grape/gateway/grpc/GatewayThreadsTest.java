@@ -52,7 +52,7 @@ class GatewayThreadsTest {
         create(cluster.gateway(0), "replies");
         try (GrapeClient client =
                 GrapeClient.connect(cluster.node(0).clientConfig().build())) {
-            var collection = client.on("replies").info();
+            var collection = client.collection("replies").info();
             var callbacks = client.callbacks(Duration.ofMinutes(1));
             Outcomes outcomes = new Outcomes();
 

@@ -82,7 +82,7 @@ public final class ComparedCollection {
         model.indexes.putAll(indexed ? RandomRequests.FIELDS : Map.of());
         this.info = client.createCollection(indexed ? "indexed" : "unindexed", model.schema())
                 .info();
-        this.real = client.on(info.name());
+        this.real = client.collection(info.name());
         update(
                 List.of(Update.upsert(
                         RandomRequests.IDS.stream().map(requests::point).toList())),
@@ -123,7 +123,7 @@ public final class ComparedCollection {
 
     /** Compares all points and some random reads on the replicas of the node that {@code pinned} is connected to. */
     public void compareReplicas(GrapeClient pinned) {
-        CollectionClient replicas = pinned.on(real.describe())
+        CollectionClient replicas = pinned.collection(real.describe())
                 .withConsistency(Consistency.atLeast(real.count(Filter.all()).positions()));
         compareRetrieve(replicas, RandomRequests.IDS);
         for (int i = 0; i < 10; i++) {

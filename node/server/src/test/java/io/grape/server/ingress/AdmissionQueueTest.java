@@ -100,7 +100,8 @@ class AdmissionQueueTest {
     static void storeEnoughForALongScan(@TempDir Path directory) {
         replica = new StateMachineFixture(directory, 4);
         replica.apply(new Requests().create(1, 1, "c", CollectionSchema.empty()));
-        CollectionStore store = replica.machine.catalog().byIdIncludingDropped(1).store();
+        CollectionStore store =
+                replica.machine.catalog().byIdIncludingDropped(1).store();
         byte[] payload = Payloads.toBytes(Payloads.empty().put("n", 1).put("text", "x".repeat(512 << 10)));
         for (int id = 0; id < 2 * ScanQueue.LONG_SCAN_SLICES; id++) {
             store.put(new Row().reset(0, id, 1).putPayload(payload));

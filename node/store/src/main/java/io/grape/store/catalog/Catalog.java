@@ -136,7 +136,9 @@ public final class Catalog<C extends CollectionDescriptor> {
     /** Returns the catalog that an entry describes. The factory is called for each new or changed definition. */
     public Catalog<C> apply(CatalogEntry entry, Function<CollectionDefinition, C> factory) {
         List<C> collections = new ArrayList<>();
-        entry.unchanged().forEach(id -> collections.add(Objects.requireNonNull(byIdIncludingDropped(id), "unchanged collection")));
+        entry.unchanged()
+                .forEach(id ->
+                        collections.add(Objects.requireNonNull(byIdIncludingDropped(id), "unchanged collection")));
         entry.changed().forEach(definition -> collections.add(factory.apply(definition)));
         return new Catalog<>(entry.revision(), entry.nextCollectionId(), collections);
     }

@@ -150,8 +150,9 @@ public final class CompactionScheduler {
             return nowNs - nextCheckNs < 0 ? 0 : startIfDue(nowNs);
         } catch (DamagedPointException damage) {
             // The store has recorded the point, and is not due again while that is damaged.
-            Collection requested =
-                    request == null ? null : machine.stores().collections().byIdIncludingDropped(request.collectionId());
+            Collection requested = request == null
+                    ? null
+                    : machine.stores().collections().byIdIncludingDropped(request.collectionId());
             if (request != null && requested != null) {
                 request.outcome().completeExceptionally(DamagedPoints.error(requested, damage));
             }

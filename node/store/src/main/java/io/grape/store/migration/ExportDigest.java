@@ -58,7 +58,10 @@ public final class ExportDigest implements AutoCloseable {
      */
     public boolean advance() {
         Catalog<Collection> current = catalog.get();
-        stores.keySet().stream().filter(id -> current.byIdIncludingDropped(id) == null).toList().forEach(this::forget);
+        stores.keySet().stream()
+                .filter(id -> current.byIdIncludingDropped(id) == null)
+                .toList()
+                .forEach(this::forget);
         budget = STEP_COST;
         for (Collection collection : current.allIncludingDropped()) {
             try {

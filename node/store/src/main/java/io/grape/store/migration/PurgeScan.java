@@ -55,7 +55,8 @@ public final class PurgeScan implements AutoCloseable {
      * @throws VectorsException with {@code STORE_CLOSED} if a store was discarded; the caller must start a new scan
      */
     public State step(Catalog<Collection> catalog) {
-        if (!remaining.isEmpty() && catalog.byIdIncludingDropped(remaining.element().id()) == null) {
+        if (!remaining.isEmpty()
+                && catalog.byIdIncludingDropped(remaining.element().id()) == null) {
             batch.clear();
             isBatchComplete = false;
             isAtEnd = true;

@@ -138,7 +138,7 @@ public final class Rejections {
                 ErrorCode.BAD_REQUEST,
                 ShardHash.isByKey(request.collectionId())
                         ? "Shard key not specified: the collection has custom sharding, and the bulk and callback APIs cannot"
-                                + " name a key; use client.on(collection).withShardKey(key)"
+                                + " name a key; use client.collection(collection).withShardKey(key)"
                         : "the request has a shard key, but the collection does not have custom sharding; remove the key");
     }
 }

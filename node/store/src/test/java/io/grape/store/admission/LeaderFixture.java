@@ -65,7 +65,8 @@ final class LeaderFixture implements AutoCloseable {
     }
 
     void store(long id, String payload) {
-        CollectionStore store = replica.machine.catalog().byIdIncludingDropped(1).store();
+        CollectionStore store =
+                replica.machine.catalog().byIdIncludingDropped(1).store();
         store.put(new Row().reset(0, id, 1).putPayload(payload.getBytes(UTF_8)));
         store.publish();
     }

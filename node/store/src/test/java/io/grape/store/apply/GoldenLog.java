@@ -281,7 +281,12 @@ public final class GoldenLog implements AutoCloseable {
     private int importRow(byte[] payload, ExpandableArrayBuffer buffer) {
         Row row = new Row()
                 .reset(0, 100, 1)
-                .putDense(replica.machine.catalog().byIdIncludingDropped(COLLECTION).defaultColumn(), new float[] {3, 4})
+                .putDense(
+                        replica.machine
+                                .catalog()
+                                .byIdIncludingDropped(COLLECTION)
+                                .defaultColumn(),
+                        new float[] {3, 4})
                 .putPayload(payload);
         UnsafeBuffer rows = new UnsafeBuffer(new byte[row.encodedLength()]);
         row.encode(rows, 0);

@@ -20,7 +20,9 @@ class CatalogEntryTest {
     private Path directory;
 
     private static List<CollectionDefinition> definitions(DataStateMachine machine) {
-        return machine.catalog().allIncludingDropped().stream().map(Collection::definition).toList();
+        return machine.catalog().allIncludingDropped().stream()
+                .map(Collection::definition)
+                .toList();
     }
 
     @Test

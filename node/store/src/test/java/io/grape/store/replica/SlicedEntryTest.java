@@ -31,7 +31,8 @@ class SlicedEntryTest {
                 new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1L << 40, 0), 1024)) {
             CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
-            CollectionStore store = replica.machine().catalog().byIdIncludingDropped(1).store();
+            CollectionStore store =
+                    replica.machine().catalog().byIdIncludingDropped(1).store();
             replica.propose(new Requests()
                     .update(
                             7,
@@ -62,7 +63,12 @@ class SlicedEntryTest {
             CheckpointReplica restarted = cluster.start(1);
             assertThat(restarted.appliedIndex()).isEqualTo(interruption.equals("kill") ? index - 2 : index);
             cluster.runUntil("the replay", () -> restarted.appliedIndex() >= index);
-            StoreView view = restarted.machine().catalog().byIdIncludingDropped(1).store().writerView();
+            StoreView view = restarted
+                    .machine()
+                    .catalog()
+                    .byIdIncludingDropped(1)
+                    .store()
+                    .writerView();
             for (int id = 0; id < POINTS; id++) {
                 assertThat(view.read(view.find(0, id), new Row()).payload())
                         .asString()

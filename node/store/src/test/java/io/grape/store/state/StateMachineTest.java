@@ -139,7 +139,9 @@ class StateMachineTest {
                         "6: 1 at 6",
                         "7: UNKNOWN_COLLECTION",
                         "8: 3 at 8");
-        assertThat(machine.catalog().allIncludingDropped()).extracting(Collection::id).containsExactly(2, 3);
+        assertThat(machine.catalog().allIncludingDropped())
+                .extracting(Collection::id)
+                .containsExactly(2, 3);
         assertThat(machine.catalog().byIdIncludingDropped(1)).isNull();
     }
 
