@@ -199,10 +199,14 @@ BecomeCandidate(n, transfer) ==
        ELSE IF "preVote" \in Feature
        THEN s.role = "preCandidate" /\ Quorum(InForce(n), s.votes)
        ELSE s.role # "leader"
-    /\ Become(n, [s EXCEPT !.role = "candidate", !.term = s.term + 1, !.vote = n, !.votes = {n}])
+    /\ Become(n, [s EXCEPT !.role = "candidate", !.term = s.term + 1, !.vote = n, !.votes = {}])
     /\ Stage(n, <<Hard(s.term + 1, n, s.commit)>>)
     /\ SendOnceDurable(n, "requestBeforeDurable", Requests(n, s, s.term + 1, FALSE, transfer))
     /\ UNCHANGED <<disk, elected, decided>>
+
+(* A candidate counts its own vote only once it is durable. Otherwise it could forget a term that it has led. *)
+OwnVoteIsDurable(n) == disk[n].term = replica[n].term /\ disk[n].vote = n
+OwnVote(n) == IF OwnVoteIsDurable(n) \/ "ownVoteBeforeDurable" \in Bug THEN {n} ELSE {}
 
 (* A new leader appends a no-op entry and resets the progress of all peers. *)
 BecomeLeader(n) ==
@@ -210,7 +214,7 @@ BecomeLeader(n) ==
         noOp == NoOp(s.term)
     IN
     /\ s.role = "candidate"
-    /\ Quorum(InForce(n), s.votes)
+    /\ Quorum(InForce(n), s.votes \cup OwnVote(n))
     /\ Become(n, [s EXCEPT !.role = "leader", !.votes = {}, !.match = NoMatch, !.log = Append(@, noOp)])
     /\ Stage(n, <<Add(noOp)>>)
     /\ elected' = elected \cup {<<s.term, n>>}
@@ -281,19 +285,12 @@ ClientRequest(n, command) ==
     /\ replica[n].role = "leader"
     /\ AppendAsLeader(n, Entry(replica[n].term, "command", command, Nobody))
 
-(* A leader's own vote must be durable, or it could lead the same term with different entries after a crash. *)
-(* Vote requests already wait for that, so only a single voter needs this explicit check. *)
-OwnVoteIsDurable(n) ==
-    \/ disk[n].term = replica[n].term /\ disk[n].vote = n
-    \/ "soleVoterSendsEarly" \in Bug
-
 (* A leader may send any part of its log to any member, repeatedly. Models may restrict this. *)
 MaySend(n, p, prevIndex, count) == TRUE
 SendAppend(n, p, prevIndex, count) ==
     LET s == replica[n] IN
     /\ s.role = "leader"
     /\ p \in All(InForce(n)) \ {n}
-    /\ OwnVoteIsDurable(n)
     /\ prevIndex >= 0
     /\ prevIndex + count <= Len(s.log)
     /\ MaySend(n, p, prevIndex, count)
@@ -361,7 +358,6 @@ SendHeartbeat(n, p, index) ==
     /\ "frames" \in Feature
     /\ s.role = "leader"
     /\ p \in All(InForce(n)) \ {n}
-    /\ OwnVoteIsDurable(n)
     /\ index \in 0..s.commit
     /\ network' = network \cup {Heartbeat(n, p, s.term, index, TermAt(s.log, index))}
     /\ UNCHANGED <<replica, disk, staged, outbox, elected, decided>>
@@ -530,6 +526,9 @@ Spec == Init /\ [][Next]_vars
 
 (* At most one leader is ever elected per term. *)
 ElectionSafety == \A a, b \in elected : a[1] = b[1] => a[2] = b[2]
+
+(* A leader's term is durable, so it cannot campaign or vote in that term again after a crash. *)
+LeaderTermIsDurable == \A e \in elected : disk[e[2]].term >= e[1]
 
 (* A node grants its vote to at most one candidate per term. *)
 OneVotePerTerm ==

@@ -9,7 +9,7 @@ CONSTANTS
     MaxMessages,    \* maximum messages sent
     MaxBatch,       \* maximum entries per append
     MaxCrashes,     \* maximum crashes across all nodes
-    Start           \* "new", "led", "contested", "lonely" or "lonelyRestarted"
+    Start           \* "new", "led", "contested", "lonely" or "forgotten"
 
 VARIABLE crashes
 
@@ -25,7 +25,7 @@ Bounded ==
     /\ Cardinality(network) <= MaxMessages
 
 (* The number of entries that all nodes have initially. *)
-Agreed == IF Start \in {"lonely", "lonelyRestarted"} THEN 2 ELSE 0
+Agreed == IF Start \in {"lonely", "forgotten"} THEN 2 ELSE 0
 
 (* Restricts appends to those with unacknowledged entries or a new commit index. *)
 UsefulSend(n, p, prevIndex, count) ==
@@ -67,30 +67,35 @@ Contested ==
                       [] OTHER -> Process("follower", 3, a, <<>>)],
                 {<<1, a>>, <<2, b>>, <<3, a>>})
 
-(* A single voter leads term 1 or has just restarted. All other nodes have its committed entries. *)
-Lonely(role) ==
+(* A single voter has led term 1. The others have its committed entries, followed by the given ones. *)
+Lonely(role, extra) ==
     \E leader \in FirstVoters :
-        LET log == <<NoOp(1), Entry(1, "configuration", 0, Members({leader}, {}, Node \ {leader}))>> IN
+        LET log == <<NoOp(1), Entry(1, "configuration", 0, Members({leader}, {}, Node \ {leader}))>>
+            logOf(n) == IF n = leader THEN log ELSE log \o extra
+        IN
         /\ replica = [n \in Node |->
                         [Process(IF n = leader THEN role ELSE "follower", 1,
-                                 IF n = leader THEN leader ELSE Nil, log)
+                                 IF n = leader THEN leader ELSE Nil, logOf(n))
                          EXCEPT !.commit = 2,
                                 !.match = [p \in Node |-> IF role = "leader" /\ n = leader /\ p # leader THEN 2 ELSE 0]]]
         /\ disk = [n \in Node |-> [term |-> 1, vote |-> IF n = leader THEN leader ELSE Nil, commit |-> 2,
-                                   log |-> log]]
+                                   log |-> logOf(n)]]
         /\ staged = [n \in Node |-> <<>>]
         /\ outbox = [n \in Node |-> {}]
         /\ network = {}
         /\ elected = {<<1, leader>>}
         /\ decided = log
 
+(* That voter replicated a change that promotes the others, and lost its own copy of the entry in a crash. *)
+Forgotten == Lonely("follower", <<Entry(1, "configuration", 0, Members(Node, FirstVoters, {}))>>)
+
 MCInit ==
     /\ crashes = 0
     /\ CASE Start = "new" -> Init
          [] Start = "led" -> Led
          [] Start = "contested" -> Contested
-         [] Start = "lonely" -> Lonely("leader")
-         [] Start = "lonelyRestarted" -> Lonely("follower")
+         [] Start = "lonely" -> Lonely("leader", <<>>)
+         [] Start = "forgotten" -> Forgotten
 
 MCNext ==
     \/ Work /\ UNCHANGED crashes

@@ -191,9 +191,17 @@ final class TracedReplica implements RaftTrace {
 
     @Override
     public void roleChanged(Role role, long term, int leaderNodeId, RoleReason reason) {
-        if (!tracer.isStopped()) {
-            delegate.roleChanged(role, term, leaderNodeId, reason);
+        if (tracer.isStopped()) {
+            return;
         }
+        if (role == Role.LEADER && syncedState.term() < term) {
+            // The election has waited for the sync of the first write in this term.
+            long earlierWrites = unsyncedWrites.stream()
+                    .filter(write -> write.stateAfter.term() < term)
+                    .count();
+            recordSync((int) earlierWrites + 1);
+        }
+        delegate.roleChanged(role, term, leaderNodeId, reason);
     }
 
     @Override

@@ -67,6 +67,7 @@ public class CoreBenchmark {
             exchange();
         }
         singleVoter.tick(nowNs, outputs[0]);
+        singleVoter.onTermDurable(singleVoter.term(), nowNs, outputs[0]);
         flushSingleVoter();
         if (groups[0].role() != Role.LEADER || singleVoter.role() != Role.LEADER) {
             throw new IllegalStateException("no leader was elected during setup");
@@ -111,6 +112,7 @@ public class CoreBenchmark {
         for (int i = 0; i < REPLICAS; i++) {
             groups[i].endOfBatch(nowNs, outputs[i]);
             groups[i].onDurable(logs[i].termAt(logs[i].lastIndex()), logs[i].lastIndex(), nowNs, outputs[i]);
+            groups[i].onTermDurable(groups[i].term(), nowNs, outputs[i]);
             deliver(outputs[i].sendNow());
             deliver(outputs[i].sendOnceDurable());
             outputs[i].clear();

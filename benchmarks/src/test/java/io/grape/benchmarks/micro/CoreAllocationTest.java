@@ -62,6 +62,7 @@ class CoreAllocationTest {
         RaftOutput out = outputs[0];
         nowNs = 3_000_000_000L;
         group.tick(nowNs, out);
+        group.onTermDurable(group.term(), nowNs, out);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long minBytes = Long.MAX_VALUE;
         for (int window = 0; window < 20 && minBytes > 0; window++) {
@@ -97,6 +98,7 @@ class CoreAllocationTest {
             RaftGroup group = groups[i];
             group.endOfBatch(nowNs, outputs[i]);
             group.onDurable(logs[i].termAt(logs[i].lastIndex()), logs[i].lastIndex(), nowNs, outputs[i]);
+            group.onTermDurable(group.term(), nowNs, outputs[i]);
             deliver(outputs[i].sendNow());
             deliver(outputs[i].sendOnceDurable());
             outputs[i].clear();

@@ -341,7 +341,8 @@ final class MessageDispatcher {
     private void startPreVote(long nowNs, RaftOutput out) {
         state.fastElection.onAttempt();
         state.resetElectionTimer(nowNs);
-        if (state.mayCampaign()) {
+        // A new term would need another sync, so a disk slower than the timeout would prevent every election.
+        if (state.mayCampaign() && !election.isAwaitingSync()) {
             transitionTo(Role.PRE_CANDIDATE, state.term, RaftGroup.NO_NODE, RoleReason.ELECTION_TIMEOUT, nowNs, out);
             onVoteResult(election.requestPreVotes(out), nowNs, out);
         }
@@ -361,9 +362,7 @@ final class MessageDispatcher {
         state.counters.elections++;
         RoleReason reason = isTransfer ? RoleReason.TRANSFER : RoleReason.PRE_VOTE_WON;
         transitionTo(Role.CANDIDATE, state.term + 1, RaftGroup.NO_NODE, reason, nowNs, out);
-        if (election.requestVotes(isTransfer, out) == VoteResult.WON) {
-            becomeLeader(nowNs, out);
-        }
+        onVoteResult(election.requestVotes(isTransfer, out), nowNs, out);
     }
 
     private void becomeLeader(long nowNs, RaftOutput out) {
@@ -409,6 +408,11 @@ final class MessageDispatcher {
             state.votedFor = role == Role.CANDIDATE ? state.config.nodeId() : RaftGroup.NO_NODE;
             state.stageHardState();
         }
+    }
+
+    @HotPath
+    void onTermDurable(long term, long nowNs, RaftOutput out) {
+        onVoteResult(election.onTermDurable(term), nowNs, out);
     }
 
     @HotPath

@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
  *
  * <p>The caller passes in messages, ticks and proposals in batches, and ends each batch with {@link #endOfBatch}. It
  * then sends the {@code sendNow} messages, syncs the staged log writes, sends the {@code sendOnceDurable} messages
- * and calls {@link #onDurable}.
+ * and calls {@link #onDurable} and {@link #onTermDurable}.
  *
  * <p>The replica is deterministic: the same inputs produce the same outputs. All methods must be called on the
  * group's pipeline thread. They never block, and do not allocate in steady state.
@@ -28,10 +28,7 @@ public final class RaftGroup {
     /** Returned by {@link #propose} if the limit on uncommitted bytes is reached. Retry later. */
     public static final long BACK_PRESSURE = -2;
 
-    /**
-     * Returned by {@link #propose} if the leader's own vote is not durable yet or it is transferring leadership.
-     * Retry shortly.
-     */
+    /** Returned by {@link #propose} if the leader is transferring leadership. Retry shortly. */
     public static final long NOT_READY = -3;
 
     /** Returned by {@link #propose} if the payload exceeds the maximum append size. */
@@ -145,7 +142,7 @@ public final class RaftGroup {
         if (state.role != Role.LEADER) {
             return NOT_LEADER;
         }
-        if (state.isAwaitingVoteSync() || state.transferTarget != NO_NODE || state.hasResigned) {
+        if (state.transferTarget != NO_NODE || state.hasResigned) {
             return NOT_READY;
         }
         assert entryType != EntryType.CONFIGURATION.value()
@@ -173,6 +170,16 @@ public final class RaftGroup {
     @HotPath
     public void onDurable(long term, long index, long nowNs, RaftOutput out) {
         dispatcher.onDurable(term, index, nowNs, out);
+    }
+
+    /**
+     * Reports that the hard state is durable as of the end of a batch. A candidate needs this to count its own vote.
+     *
+     * @param term the value of {@link #term()} at the end of that batch
+     */
+    @HotPath
+    public void onTermDurable(long term, long nowNs, RaftOutput out) {
+        dispatcher.onTermDurable(term, nowNs, out);
     }
 
     /**
@@ -332,7 +339,7 @@ public final class RaftGroup {
         if (state.role != Role.LEADER) {
             return NOT_LEADER;
         }
-        if (state.isAwaitingVoteSync() || state.transferTarget != NO_NODE) {
+        if (state.transferTarget != NO_NODE) {
             return NOT_READY;
         }
         dispatcher.recordActivity(nowNs);

@@ -28,6 +28,11 @@ class RaftRules {
         return out.sendOnceDurable();
     }
 
+    /** A candidate counts its own vote like any other: only once it is durable. Paper, figure 2. */
+    boolean countsOwnVoteBeforeSync() {
+        return false;
+    }
+
     /** A follower acknowledges only durable entries. Paper, figure 2: "updated on stable storage before responding". */
     @HotPath
     MessageList appendReplies(RaftOutput out) {

@@ -54,9 +54,6 @@ final class RaftState {
     /** Index of the no-op entry that this leader appended at the start of its term. */
     long termStartIndex;
 
-    /** Whether this leader was the only voter when it was elected. */
-    boolean electedAsSoleVoter;
-
     long electionDeadlineNs;
     long lastLeaderContactNs;
     long uncommittedBytes;
@@ -288,15 +285,6 @@ final class RaftState {
                         config.timing().leaseNs());
     }
 
-    /**
-     * Returns whether this leader was elected as the only voter and its vote may not be durable yet. After a crash it
-     * could lead the same term with different entries, so it must not accept or replicate entries yet.
-     */
-    @HotPath
-    boolean isAwaitingVoteSync() {
-        return electedAsSoleVoter && durableIndex < termStartIndex;
-    }
-
     long lastTerm() {
         return log.termAt(log.lastIndex());
     }
@@ -344,7 +332,6 @@ final class RaftState {
      * (section 8).
      */
     void initLeaderState(long nowNs) {
-        electedAsSoleVoter = hasSoleVoter();
         for (int i = 0; i < peers.count(); i++) {
             peers.peer(i).reset(log.lastIndex(), config.timing().heartbeatIntervalNs(), nowNs);
         }

@@ -31,7 +31,7 @@ final class Replicator {
 
     @HotPath
     void replicate(long nowNs, RaftOutput out) {
-        if (state.isAwaitingVoteSync() || state.isHibernating) {
+        if (state.isHibernating) {
             return;
         }
         coalesceHeartbeats = out.coalescesHeartbeats();
@@ -222,7 +222,7 @@ final class Replicator {
     /** Returns the next time at which {@link #replicate} must run even without new input. */
     @HotPath
     long nextDueNs() {
-        if (state.isAwaitingVoteSync() || state.isHibernating) {
+        if (state.isHibernating) {
             return Long.MAX_VALUE;
         }
         long dueNs = Long.MAX_VALUE;

@@ -4,6 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.RaftLimits;
+import io.grape.raft.core.Role;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import java.util.function.LongSupplier;
@@ -135,8 +136,8 @@ final class BatchWriter {
     }
 
     /**
-     * Adds a mark for every group whose log grew. Always adds at least one, since messages may be waiting for this
-     * write.
+     * Adds a mark for every group whose log grew, or that is a candidate and waits for its vote. Always adds at least
+     * one, since messages may be waiting for this write.
      */
     @HotPath
     private void addMarks() {
@@ -146,13 +147,13 @@ final class BatchWriter {
             GroupSlot group = groups.at(slot);
             GroupLog log = group.log;
             long index = log.lastIndex();
-            if (group.group.durableIndex() < index) {
-                pendingSyncs.add(flushedPosition, log.groupId(), log.termAt(index), index);
+            if (group.group.durableIndex() < index || group.group.role() == Role.CANDIDATE) {
+                pendingSyncs.add(flushedPosition, log.groupId(), group.group.term(), log.termAt(index), index);
             }
             groups.publish(slot);
         }
         if (pendingSyncs.addedCount() == before) {
-            pendingSyncs.add(flushedPosition, PendingSyncQueue.NO_GROUP, 0, 0);
+            pendingSyncs.add(flushedPosition, PendingSyncQueue.NO_GROUP, 0, 0, 0);
         }
         touched.clear();
     }

@@ -269,7 +269,9 @@ public final class ConsensusAgent implements Agent {
         while (pendingSyncs.isHeadDurable(durable)) {
             int slot = groups.slotOf(pendingSyncs.groupId());
             if (slot != GroupTable.NO_SLOT) {
-                groups.at(slot).group.onDurable(pendingSyncs.term(), pendingSyncs.index(), nowNs, output);
+                RaftGroup group = groups.at(slot).group;
+                group.onDurable(pendingSyncs.term(), pendingSyncs.index(), nowNs, output);
+                group.onTermDurable(pendingSyncs.currentTerm(), nowNs, output);
                 dirty.add(slot);
             }
             pendingSyncs.remove();

@@ -3,8 +3,8 @@ package io.grape.raft.pipeline;
 import io.grape.platform.HotPath;
 
 /**
- * FIFO queue of journal writes that await a sync. Each element, called a mark, holds a write's end position and the
- * (term, index) that the write makes durable for one group.
+ * FIFO queue of journal writes that await a sync. Each element, called a mark, holds a write's end position and
+ * what the write makes durable for one group: its current term, and the (term, index) of its last entry.
  *
  * <p>Marks are numbered consecutively: {@link #addedCount()} identifies the newest and {@link #removedCount()} the
  * last durable one. A message can therefore wait for a write whose position is not yet known, by referring to the
@@ -13,11 +13,12 @@ import io.grape.platform.HotPath;
  * <p>Confined to the pipeline thread.
  */
 final class PendingSyncQueue {
-    /** The group id of a mark for a write that did not extend any group's log. */
+    /** The group id of a mark for a write for which no group waits. */
     static final int NO_GROUP = -1;
 
     private long[] positions;
     private int[] groupIds;
+    private long[] currentTerms;
     private long[] terms;
     private long[] indices;
     private int mask;
@@ -28,6 +29,7 @@ final class PendingSyncQueue {
     PendingSyncQueue(int capacity) {
         positions = new long[capacity];
         groupIds = new int[capacity];
+        currentTerms = new long[capacity];
         terms = new long[capacity];
         indices = new long[capacity];
         mask = capacity - 1;
@@ -42,10 +44,11 @@ final class PendingSyncQueue {
         larger.tail = head;
         for (long mark = head; mark < tail; mark++) {
             int i = (int) mark & mask;
-            larger.add(positions[i], groupIds[i], terms[i], indices[i]);
+            larger.add(positions[i], groupIds[i], currentTerms[i], terms[i], indices[i]);
         }
         positions = larger.positions;
         groupIds = larger.groupIds;
+        currentTerms = larger.currentTerms;
         terms = larger.terms;
         indices = larger.indices;
         mask = larger.mask;
@@ -58,10 +61,11 @@ final class PendingSyncQueue {
     }
 
     @HotPath
-    void add(long position, int groupId, long term, long index) {
+    void add(long position, int groupId, long currentTerm, long term, long index) {
         int ringIndex = (int) tail & mask;
         positions[ringIndex] = position;
         groupIds[ringIndex] = groupId;
+        currentTerms[ringIndex] = currentTerm;
         terms[ringIndex] = term;
         indices[ringIndex] = index;
         tail++;
@@ -77,6 +81,11 @@ final class PendingSyncQueue {
     @HotPath
     int groupId() {
         return groupIds[(int) head & mask];
+    }
+
+    @HotPath
+    long currentTerm() {
+        return currentTerms[(int) head & mask];
     }
 
     @HotPath

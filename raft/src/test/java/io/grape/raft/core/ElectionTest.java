@@ -141,12 +141,33 @@ class ElectionTest {
     void singleVoterElectsItselfAndCommitsOnceDurable() {
         TestReplica replica = new TestReplica(1);
         replica.tick(300 * MS);
+        assertThat(replica.group.role()).isEqualTo(Role.CANDIDATE);
+        assertThat(replica.propose(10)).isEqualTo(RaftGroup.NOT_LEADER);
+        replica.sync();
         assertThat(replica.group.role()).isEqualTo(Role.LEADER);
-        assertThat(replica.propose(10)).isEqualTo(RaftGroup.NOT_READY);
+        assertThat(replica.propose(10)).isEqualTo(2);
         assertThat(replica.group.commitIndex()).isZero();
         replica.sync();
-        assertThat(replica.group.commitIndex()).isEqualTo(1);
-        assertThat(replica.propose(10)).isEqualTo(2);
+        assertThat(replica.group.commitIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void candidateKeepsItsTermWhileItsSyncOutlastsTheElectionTimeout() {
+        TestReplica replica = new TestReplica(1);
+        for (int i = 0; i < 10; i++) {
+            replica.tick(300 * MS);
+        }
+        replica.group.onTermDurable(1, replica.nowNs, replica.out);
+        assertThat(replica.group.role()).isEqualTo(Role.LEADER);
+        assertThat(replica.group.term()).isEqualTo(1);
+    }
+
+    @Test
+    void syncOfAnEarlierTermDoesNotCountAsTheCandidatesVote() {
+        TestReplica replica = new TestReplica(1).withLog(new HardState(4, RaftGroup.NO_NODE, 0));
+        replica.awaitElection();
+        replica.group.onTermDurable(4, replica.nowNs, replica.out);
+        assertThat(replica.group.role()).isEqualTo(Role.CANDIDATE);
     }
 
     @Test

@@ -37,6 +37,7 @@ class GroupBootstrapTest {
         replica.awaitElection();
         replica.sync();
         assertThat(replica.group.role()).isEqualTo(Role.LEADER);
+        replica.sync();
         assertThat(replica.group.commitIndex()).isEqualTo(2);
         assertThat(replica.group.membership()).isEqualTo(Membership.ofVoters(List.of(0)));
         assertThat(replica.group.membership().storageId(0)).isEqualTo(STORAGE_ID);

@@ -20,6 +20,12 @@ enum InjectedBug {
             return out.sendNow();
         }
     }),
+    OWN_VOTE_COUNTED_BEFORE_DURABLE(2, new RaftRules() {
+        @Override
+        boolean countsOwnVoteBeforeSync() {
+            return true;
+        }
+    }),
     APPEND_ACKED_BEFORE_DURABLE(3, new RaftRules() {
         @Override
         MessageList appendReplies(RaftOutput out) {

@@ -119,6 +119,7 @@ class RaftPaperTest {
             candidate.awaitElection();
             candidate.voteReply(1, 1, true, true);
             candidate.voteReply(2, 1, true, true);
+            candidate.sync();
             candidate.voteReply(1, 1, true, false);
             candidate.voteReply(3, 1, false, false);
             assertThat(candidate.group.role()).isEqualTo(Role.CANDIDATE);

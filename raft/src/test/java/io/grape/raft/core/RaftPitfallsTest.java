@@ -44,6 +44,23 @@ class RaftPitfallsTest extends PitfallTests {
         assertThat(ofType(sent, SentMessage.VoteRequest.class)).hasSize(2).allMatch(SentMessage::onceDurable);
     }
 
+    /** The other members may have a later configuration, in which they can elect another leader of the same term. */
+    @Test
+    void pitfall02SoleVoterThatCrashesBeforeItsVoteIsDurableNeverLedTheTerm() {
+        TestReplica replica = replica(1);
+        replica.awaitElection();
+        long term = replica.group.term();
+        boolean hasLed = replica.group.role() == Role.LEADER;
+
+        replica.restart();
+        List<SentMessage> sent = replica.voteRequest(1, term, 9, term, false, false);
+
+        assertThat(single(sent, SentMessage.VoteReply.class).granted()).isTrue();
+        assertThat(hasLed)
+                .as("led term %d, and then voted for node 1 in it", term)
+                .isFalse();
+    }
+
     @Test
     void pitfall03AcksWaitUntilEntriesAreDurable() {
         TestReplica replica = replica(3);

@@ -17,7 +17,7 @@ final class SimReplica {
     /** A message in flight. */
     record Packet(int from, int to, byte[] bytes) {}
 
-    private record PendingSync(int operations, long term, long index, List<Packet> deferredPackets) {}
+    private record PendingSync(int operations, long currentTerm, long term, long index, List<Packet> deferredPackets) {}
 
     final int nodeId;
     final MemoryLog log = new MemoryLog();
@@ -90,7 +90,8 @@ final class SimReplica {
         int operations = log.stagedCount() - syncingOperations;
         if (operations > 0) {
             syncingOperations += operations;
-            pendingSyncs.add(new PendingSync(operations, group.state().lastTerm(), log.lastIndex(), new ArrayList<>()));
+            pendingSyncs.add(new PendingSync(
+                    operations, group.term(), group.state().lastTerm(), log.lastIndex(), new ArrayList<>()));
         }
         Consumer<Packet> release =
                 pendingSyncs.isEmpty() ? network : pendingSyncs.peekLast().deferredPackets()::add;
@@ -111,7 +112,10 @@ final class SimReplica {
             recorder.synced(nodeId, sync.operations());
         }
         sync.deferredPackets().forEach(network);
-        batch(nowNs, g -> g.onDurable(sync.term(), sync.index(), nowNs, out));
+        batch(nowNs, g -> {
+            g.onDurable(sync.term(), sync.index(), nowNs, out);
+            g.onTermDurable(sync.currentTerm(), nowNs, out);
+        });
     }
 
     int pendingSyncCount() {

@@ -140,6 +140,7 @@ final class TestReplica {
     List<SentMessage> sync() {
         log.sync(log.stagedCount());
         group.onDurable(log.termAt(log.lastIndex()), log.lastIndex(), nowNs, out);
+        group.onTermDurable(group.term(), nowNs, out);
         return endBatch();
     }
 

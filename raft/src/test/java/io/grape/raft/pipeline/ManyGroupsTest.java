@@ -141,7 +141,8 @@ class ManyGroupsTest {
     void dutyCycleVisitsOnlyActiveGroups() throws Exception {
         GroupCluster singleNode = start(1, 1024);
         singleNode.awaitLeaders(1_000);
-        singleNode.run(50);
+        // The timers that the groups set as candidates still fire once.
+        singleNode.run(400);
         GroupNode node = singleNode.node(0);
         long before = node.consensus.counters().visits();
         singleNode.run(100);

@@ -21,7 +21,13 @@ class SpecificationScenario {
     private Path tempDir;
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"MCElection, 10000", "MCReplication, 8000", "MCContested, 5000", "MCMembership, 7000"})
+    @CsvSource({
+        "MCElection, 10000",
+        "MCReplication, 8000",
+        "MCContested, 5000",
+        "MCMembership, 7000",
+        "MCSoleVoter, 100"
+    })
     void smallModelSatisfiesAllInvariants(String model, long minStates) throws IOException {
         TlcRun run = TlcRun.of(tempDir, "MCRaft", configuration(model), TlcRun.LONG);
         System.out.printf(Locale.ROOT, "%s: %d distinct states, depth %d%n", model, run.distinctStates(), run.depth());
@@ -33,14 +39,14 @@ class SpecificationScenario {
     @CsvSource({
         "voteTwice, MCElection, OneVotePerTerm",
         "voteBeforeDurable, MCElection, OneVotePerTerm",
-        "requestBeforeDurable, MCElection, ElectionSafety",
+        "requestBeforeDurable, MCElection, LeaderTermIsDurable",
         "noQuorum, MCElection, CommittedIsDurableOnQuorum",
         "ackBeforeDurable, MCReplication, CommittedIsDurableOnQuorum",
         "countUnforced, MCReplication, CommittedIsDurableOnQuorum",
         "voteForShorterLog, MCSuccession, LeaderCompleteness",
         "commitOldTerm, MCContested, LeaderCompleteness",
         "noJoint, MCHandOver, ElectionSafety",
-        "soleVoterSendsEarly, MCSoleVoter, LogMatching",
+        "ownVoteBeforeDurable, MCSoleVoter, ElectionSafety",
     })
     void injectedBugViolatesInvariant(String bug, String model, String property) throws IOException {
         String configuration = configuration(model).replace("Bug = {}", "Bug = {\"" + bug + "\"}");

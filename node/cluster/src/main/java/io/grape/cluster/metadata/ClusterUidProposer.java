@@ -41,8 +41,8 @@ public final class ClusterUidProposer implements Agent {
     @Override
     @HotPath
     public int doWork() {
-        // Clients bind to the UID, so it must not wait for a retry. A leader rejects proposals until its vote is
-        // durable, which the commit of its first entry implies.
+        // Clients bind to the UID, so it must not wait for a retry. A leader has applied any earlier UID soon after
+        // the commit of its first entry.
         boolean isDue = cluster.clusterUid() == 0
                 && metadata.status().commitIndex() >= metadata.status().readyIndex()
                 && clock.nanoTime() - nextAttemptNs >= 0;
